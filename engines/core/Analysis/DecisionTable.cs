@@ -196,7 +196,7 @@ static class DecisionTable
             NoWriteablePrimary,
             "NoWriteableMasterStructureWarning",
             i => i.IsReadOnlyPrimary && i.RestartedReadOnly && (i.Replicating > 0 || i.Replicas == 0),
-            "The primary has been read-only since it restarted: no server accepts writes.",
+            "The primary has been read-only since a restart or an aborted recovery: no server accepts writes.",
             MakeWritable
         ),
         new(

@@ -137,6 +137,7 @@ public static class FailureAnalysis
                         is {
                             IsLastCheckValid: true,
                             IsDemoted: false,
+                            HasDeparted: false,
                             Snapshot:
                             { IsReadOnly: false, GroupName.Length: 0, Replication: null or { IsDetached: false } }
                         }

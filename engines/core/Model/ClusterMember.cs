@@ -27,7 +27,7 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>The configuration names it, so that though it is <see cref="IsUnseen"/> it is known to belong here.</summary>
     public bool IsExpected { get; init; }
 
-    /// <summary>It took writes as a primary until it restarted, and has been read-only since: its own configuration says so, and nobody who would.</summary>
+    /// <summary>It is the primary, and is read-only because of a restart or an unfinished undo, not by an operator's choice.</summary>
     public bool RestartedReadOnly { get; init; }
 
     /// <summary>How many restarts were noticed. A setting that changed without one was changed by an operator.</summary>
@@ -72,6 +72,9 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>It is demoted, nobody has seen it read-only since, and it is not known to be down.</summary>
     public bool IsUnfenced { get; init; }
 
+    /// <summary>An operator took it out of the cluster while the primary kept working, so it is no rival of a primary.</summary>
+    public bool HasDeparted { get; init; }
+
     /// <summary>It was demoted, and has transactions that its successor lacks.</summary>
     public bool IsDiverged { get; init; }
 
@@ -102,7 +105,7 @@ public sealed record ClusterMember : StoredRecord
     /// </summary>
     public long? ProbedAfterEpoch { get; init; }
 
-    /// <summary>The recovery that was promoting this server when a probe found it restarted read-only; null for none.</summary>
+    /// <summary>Always null. It remains for clients of the API.</summary>
     public string? RestartedDuringRecovery { get; init; }
 
     /// <summary>The clock that this member's times were read from; null if that was not recorded.</summary>

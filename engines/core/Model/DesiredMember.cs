@@ -12,6 +12,12 @@ public sealed record DesiredMember : StoredRecord
     /// <summary>The former primary that it still followed after it missed a change of the primary; null for none.</summary>
     public InstanceKey? FormerSource { get; init; }
 
+    /// <summary>A recovery stopped its replication, and it has not been seen started since.</summary>
+    public bool WasInterrupted { get; init; }
+
+    /// <summary>It stopped replicating and became writable while the primary kept working.</summary>
+    public bool HasDeparted { get; init; }
+
     /// <summary>It is read-only.</summary>
     public bool IsReadOnly { get; init; }
 

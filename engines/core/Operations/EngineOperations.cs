@@ -44,6 +44,7 @@ public static class EngineOperations
         "set-writeable",
         "fence-writes",
         "unfence-writes",
+        OperationKind.Reconcile,
         .. ByAgent,
     ];
 

@@ -84,6 +84,9 @@ public static partial class StepAction
     /// <summary>Set synchronous_standby_names to the step's value.</summary>
     public const string StandbyNames = "standby-names";
 
+    /// <summary>Stop and start a replica's receiver.</summary>
+    public const string Reconnect = "reconnect";
+
     /// <summary>Give a replica the cluster's replication account, if its source accepts that account.</summary>
     public const string RenewCredentials = "renew-credentials";
 

@@ -26,6 +26,9 @@ public sealed record RecoveryPlan : StoredRecord
     /// <summary>The instance that takes over: the new primary, the source that most of the replicas get, or the primary itself where it stays; null when none may.</summary>
     public InstanceKey? Candidate { get; init; }
 
+    /// <summary>When the candidate's server process started, by its own clock; null if unknown.</summary>
+    public DateTimeOffset? CandidateStartedAt { get; init; }
+
     /// <summary>For every other instance of the cluster, whether it was chosen and why not.</summary>
     public IReadOnlyList<CandidateVerdict> Verdicts { get; init; } = [];
 

@@ -54,7 +54,7 @@ public static partial class RecoveryPlanner
                 [
                     new(
                         BlockerCode.SeveralPrimaries,
-                        $"Already writable as primary: {string.Join(", ", writable)}. Make them read-only or replicas first."
+                        $"Already writable as primary: {string.Join(", ", writable)}. Make them read-only or replicas first, or run 'ham4db forget' for one that has left the cluster."
                     ),
                 ],
             };

@@ -61,6 +61,7 @@ public static partial class RecoveryPlanner
                 m.Key != primary
                 && topology.CanonicalKey(m.Key) == m.Key
                 && !m.Snapshot.IsReadOnly
+                && !m.HasDeparted
                 && (topology.IsPrimary(m.Key) || topology.IsCoPrimary(m.Key) || topology.SourceOf(m.Key) is null)
             )
             .ToList();
@@ -96,6 +97,7 @@ public static partial class RecoveryPlanner
         return plan with
         {
             Candidate = primary,
+            CandidateStartedAt = member.Snapshot.StartedAt,
             UsesSemiSync = lost > 0,
             SemiSyncSafety = topology.Desired.Durability.Safety?.NeededBy(member.Snapshot),
             SemiSyncWaitCount = lost > member.Snapshot.SemiSync.WaitForReplicaCount ? lost : null,

@@ -100,6 +100,7 @@ public static partial class RecoveryPlanner
         return plan with
         {
             Candidate = chosen.Key,
+            CandidateStartedAt = chosen.Member.Snapshot.StartedAt,
             UsesPositions = chosen.UsesPositions,
             UsesSemiSync = context.UsesSemiSync,
             Commits = commits,
@@ -298,6 +299,7 @@ public static partial class RecoveryPlanner
                         is {
                             IsLastCheckValid: true,
                             IsDemoted: false,
+                            HasDeparted: false,
                             Snapshot: { IsReadOnly: false, Replication: null or { IsDetached: false } }
                         }
                 )

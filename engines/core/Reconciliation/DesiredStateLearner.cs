@@ -31,6 +31,7 @@ public static class DesiredStateLearner
                 LearnMember(entries.GetValueOrDefault(member.Key), member, topology, replaced)
             )
             .OfType<DesiredMember>()
+            .Select(entry => Departures.Learn(entry, stored.Primary == primary.Key, topology))
             .ToList();
         var isSame =
             primary.Key == stored.Primary && durability == stored.Durability && members.SequenceEqual(stored.Members);
@@ -142,7 +143,14 @@ public static class DesiredStateLearner
         var snapshot = member.Snapshot;
         if (snapshot.Replication is not { } channel || member.IsDemoted)
         {
-            return entry?.Source is null ? entry : entry with { Source = null, FormerSource = null };
+            return entry?.Source is null
+                ? entry
+                : entry with
+                {
+                    Source = null,
+                    FormerSource = null,
+                    WasInterrupted = false,
+                };
         }
 
         entry = LearnSettings(entry ?? new DesiredMember { Key = member.Key }, member);
@@ -153,6 +161,7 @@ public static class DesiredStateLearner
         {
             Source = isOnFormerPrimary ? topology.Primary!.Key : source,
             FormerSource = isOnFormerPrimary ? source : null,
+            WasInterrupted = entry.WasInterrupted && !(member.IsLastCheckValid && MemberDifferences.IsStarted(channel)),
             Channel = channel.Channel,
             Options = channel.Options ?? entry.Options,
         };

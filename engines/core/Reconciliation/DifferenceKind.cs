@@ -18,8 +18,11 @@ public enum DifferenceKind
     /// <summary>A replica waits for acknowledgements of its own.</summary>
     WaitsForReplicas,
 
-    /// <summary>A replica has used up its attempts to reconnect, and its source is back.</summary>
+    /// <summary>A replica is stopped, and no operator stopped it: it has used up its attempts to reconnect, or a recovery was interrupted.</summary>
     GaveUp,
+
+    /// <summary>A replica still waits on a connection to a process of its source that has ended.</summary>
+    StaleConnection,
 
     /// <summary>A replica's source refuses its login.</summary>
     Credentials,

@@ -6,14 +6,51 @@ namespace Ham4Db.Core.Reconciliation;
 /// <summary>Lists the differences between the desired and the observed state of a cluster. Pure.</summary>
 public static class Differences
 {
-    /// <summary>The differences; none while the cluster has no primary that answers.</summary>
+    /// <summary>The differences; none while the role of the primary is undecided.</summary>
     public static IReadOnlyList<Difference> Find(ClusterTopology topology, RecoveryPolicy policy)
     {
-        if (topology.Primary is not { IsLastCheckValid: true, IsDemoted: false } primary)
+        if (topology.Primary is not { IsDemoted: false } primary)
         {
             return [];
         }
 
+        // These need no primary that responds: until they run, no replica can confirm that it has failed.
+        var interrupted = topology
+            .Desired.Members.Where(entry => entry.WasInterrupted)
+            .Select(entry => FindInterruption(topology, entry.Key))
+            .OfType<Difference>();
+        return primary.IsLastCheckValid ? [.. interrupted, .. Find(topology, primary, policy)] : [.. interrupted];
+    }
+
+    private static Difference? FindInterruption(ClusterTopology topology, InstanceKey key)
+    {
+        var isStopped =
+            topology.Members.GetValueOrDefault(key)
+                is {
+                    IsLastCheckValid: true,
+                    IsDemoted: false,
+                    Snapshot: { IsReadOnly: true, Replication: { IsDetached: false, ApplierErrorNumber: 0 } channel }
+                }
+            && !MemberDifferences.IsStarted(channel);
+        if (
+            !isStopped
+            || topology.SourceOf(key) is not { IsDemoted: false }
+            || !topology.IsDescendantOf(key, topology.Primary!.Key)
+        )
+        {
+            return null;
+        }
+
+        var description = $"A recovery stopped replication on {key}, and could not start it again.";
+        return new(key, DifferenceKind.GaveUp, description, WhyReserved(topology.Members[key]) ?? "");
+    }
+
+    private static IReadOnlyList<Difference> Find(
+        ClusterTopology topology,
+        ClusterMember primary,
+        RecoveryPolicy policy
+    )
+    {
         var entries = topology.Desired.Members.ToDictionary(entry => entry.Key);
         var differences = topology
             .Members.Values.Where(member => member.Key != primary.Key)
@@ -37,11 +74,15 @@ public static class Differences
         ];
     }
 
+    private static string? WhyReserved(ClusterMember member) =>
+        member is { InMaintenance: true } or { Downtime.Reason: not Downtime.LostInRecovery }
+            ? $"{member.Key} is downtimed or under maintenance."
+            : null;
+
     private static string? WhyLeftAlone(ClusterMember member) =>
-        member switch
+        WhyReserved(member)
+        ?? member switch
         {
-            { InMaintenance: true } or { Downtime.Reason: not Downtime.LostInRecovery } =>
-                $"{member.Key} is downtimed or under maintenance.",
             { Snapshot.Replication: { } channel } when IsStoppedOnPurpose(channel) =>
                 $"Replication is stopped on {member.Key}.",
             { Key.Engine: DatabaseEngine.OpenGauss } => "Ham4Db does not change the settings of openGauss.",

@@ -8,6 +8,7 @@ namespace Ham4Db.Core.Reconciliation;
 internal static partial class MemberDifferences
 {
     private const int AccessDenied = 1045;
+    private const int LongestReceiverTimeoutSeconds = 3600;
 
     public static IEnumerable<Difference> Of(
         ClusterMember member,
@@ -63,6 +64,15 @@ internal static partial class MemberDifferences
             yield return new(key, DifferenceKind.GaveUp, $"{key} has stopped trying to reconnect to {channel.Source}.");
         }
 
+        if (HasStaleConnection(member, topology))
+        {
+            yield return new(
+                key,
+                DifferenceKind.StaleConnection,
+                $"{key} has not noticed that {channel.Source} restarted."
+            );
+        }
+
         if (channel is { ReceiverErrorNumber: AccessDenied, IsConnected: false })
         {
             yield return new(key, DifferenceKind.Credentials, $"{channel.Source} refuses the login of {key}.");
@@ -114,6 +124,13 @@ internal static partial class MemberDifferences
         }
     }
 
+    // A host that loses power closes no connection, so its replicas wait until their receivers time out.
+    private static bool HasStaleConnection(ClusterMember member, ClusterTopology topology) =>
+        member is { Key.Engine: not DatabaseEngine.OpenGauss, Snapshot.Replication.IsConnected: true }
+        && topology.SourceOf(member.Key)
+            is { IsLastCheckValid: true, Restarts: > 0, Snapshot.UptimeSeconds: < LongestReceiverTimeoutSeconds } source
+        && new ReportedClients(source.Snapshot, topology.ReplicasOf(source.Key)).IsGone(member);
+
     // A replica that was detached, or is under maintenance, stays behind on purpose.
     private static bool IsLeftBehind(ClusterMember member, ClusterTopology topology)
     {
@@ -134,6 +151,10 @@ internal static partial class MemberDifferences
         var (can, reason) = ReplicationCompatibility.CanReplicateFrom(member, primary, policy);
         return can || !member.IsLastCheckValid ? "" : $"{member.Key} cannot follow {primary.Key}: {reason}.";
     }
+
+    /// <summary>Whether both replication threads were started, even if the source cannot be reached.</summary>
+    public static bool IsStarted(ReplicationStatus channel) =>
+        channel is { Receiver: not ReplicationThreadState.Stopped, Applier: not ReplicationThreadState.Stopped };
 
     /// <summary>Whether the receiver stopped after its last attempt to connect, and not by an operator's command.</summary>
     public static bool HasGivenUp(ReplicationStatus channel) =>

@@ -44,7 +44,7 @@ public sealed partial class ClusterEntity(
     /// <summary>Gives the right to recover the cluster, with a new epoch, or says why not.</summary>
     public async Task<OpenRecoveryResult> OpenRecovery(OpenRecovery open)
     {
-        if (await WhyNotOpenAsync(open.Uid, state => state.ActiveRecovery?.Uid) is { } over)
+        if (!open.Request.IsResumed && await WhyNotOpenAsync(open.Uid, state => state.ActiveRecovery?.Uid) is { } over)
         {
             return new OpenRecoveryResult(IsAccepted: false, Epoch: 0, over);
         }
@@ -143,7 +143,8 @@ public sealed partial class ClusterEntity(
     }
 
     /// <summary>Gives a primary its role back that a recovery had taken before it was left open: nobody else has it.</summary>
-    public async Task ReturnRole(string uid) => await DecideAsync(state => DemotionTransitions.ReturnRole(state, uid));
+    public async Task ReturnRole(string uid) =>
+        await DecideAsync(state => DemotionTransitions.ReturnRole(state, uid, Now));
 
     /// <summary>Ends a recovery.</summary>
     public async Task CloseRecovery(RecoveryOutcome outcome)
@@ -162,6 +163,8 @@ public sealed partial class ClusterEntity(
 
             var recovery = isOurs ? state.ActiveRecovery! : displaced!;
             var closed = RecoveryTransitions.Close(state with { ActiveRecovery = recovery }, outcome, options, Now);
+            var steps = await store.Steps.ListAsync(outcome.Uid, CancellationToken.None);
+            closed = UnfinishedTransitions.AfterClose(closed, recovery, outcome, steps, Now);
             ended = closed.LastRecovery!;
             await store.Steps.EndInterruptedAsync(ended.Uid, ended.EndedAt!.Value, CancellationToken.None);
             await RecordAsync(ended);
@@ -220,7 +223,9 @@ public sealed partial class ClusterEntity(
 
             if (demoted is not null && report.Lost.Length > 0)
             {
-                state = await AmendAsync(state, demoted.RecoveryUid, r => DemotionTransitions.CorrectLoss(r, report));
+                state = await AmendAsync(state, demoted.RecoveryUid, r =>
+                    DemotionTransitions.CorrectLoss(r, report, demoted.WasProtected)
+                );
             }
 
             return DemotionTransitions.ReportRejoin(state, report);
@@ -338,11 +343,7 @@ public sealed partial class ClusterEntity(
     /// <summary>Replaces the desired state.</summary>
     /// <returns>False if the cluster or its desired state has changed since it was observed.</returns>
     public Task<bool> SetDesiredState(SetDesiredState change) =>
-        ApplyAsync(state =>
-            change.AppliesTo(state)
-                ? (state with { Desired = change.Desired with { Revision = change.Desired.Revision + 1 } }, true)
-                : (state, false)
-        );
+        ApplyAsync(state => change.AppliesTo(state) ? (change.ApplyTo(state), true) : (state, false));
 
     /// <summary>Tells webhooks of a verdict, unless it is the one that they were last told of.</summary>
     public async Task AnnounceHealth(HealthAnnouncement announcement) =>

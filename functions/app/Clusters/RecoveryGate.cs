@@ -1,5 +1,7 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Clusters.Transitions;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
@@ -11,6 +13,11 @@ public static class RecoveryGate
 {
     /// <summary>How long a recovery that failed blocks the next attempt.</summary>
     public static readonly TimeSpan FailedRetry = TimeSpan.FromSeconds(30);
+
+    // The backoff of a protected cluster, after a failed attempt and after a recovery that lost nothing.
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
 
     /// <summary>After this time a person's command takes an open recovery of another deployment for abandoned.</summary>
     public static readonly TimeSpan AbandonedAfter = TimeSpan.FromMinutes(10);
@@ -37,18 +44,17 @@ public static class RecoveryGate
     /// <param name="state">Decisions about the cluster.</param>
     /// <param name="active">The open recovery.</param>
     /// <param name="now">The time (UTC).</param>
-    public static ClusterState EndLeft(ClusterState state, RecoveryRecord active, DateTimeOffset now) =>
-        state with
+    public static ClusterState EndLeft(ClusterState state, RecoveryRecord active, DateTimeOffset now)
+    {
+        var left = active with { EndedAt = now, Status = RecoveryStatus.Failed, Errors = [RecoveryRecord.Abandoned] };
+        var ended = state with
         {
             ActiveRecovery = null,
-            LastRecovery = active with
-            {
-                EndedAt = now,
-                Status = RecoveryStatus.Failed,
-                Errors = [RecoveryRecord.Abandoned],
-            },
+            LastRecovery = left,
             RecentRecoveries = [active.AsRecent(RecoveryStatus.Failed), .. state.RecentRecoveries],
         };
+        return UnfinishedTransitions.AfterAbandon(ended, left, now);
+    }
 
     /// <summary>The reason to refuse a recovery; null when it may go on.</summary>
     /// <param name="state">Decisions about the cluster.</param>
@@ -144,7 +150,33 @@ public static class RecoveryGate
 
     /// <summary>The recoveries that may still hold others back at <paramref name="now"/>.</summary>
     public static IReadOnlyList<RecentRecovery> Recent(ClusterState state, TimeSpan blockPeriod, DateTimeOffset now) =>
-        [.. state.RecentRecoveries.Where(r => BlockedUntil(r, blockPeriod) > now)];
+        [.. state.RecentRecoveries.Where(r => RememberedUntil(r, blockPeriod) > now)];
+
+    /// <summary>
+    /// How long a recovery of a protected cluster holds the next one back, which doubles with each recent one like it.
+    /// </summary>
+    /// <returns>Null if it needs an acknowledgment instead: data may be lost, or the operator has set the block period.</returns>
+    public static TimeSpan? PauseAfter(ClusterState state, RecoveryRecord ended, Ham4DbOptions options)
+    {
+        if (
+            state.Term is not { IsProtected: true }
+            || options.IsRecoveryPeriodBlockSet
+            || ended.Kind == RecoveryKind.DeadStandby
+        )
+        {
+            return null;
+        }
+
+        var count =
+            1 + state.RecentRecoveries.Count(recent => recent.Kind == ended.Kind && recent.Status == ended.Status);
+        if (ended.Status == RecoveryStatus.Failed)
+        {
+            return BackOff.After(count, FirstRetry, FailedRetry);
+        }
+
+        var isLossless = ended.Kind != RecoveryKind.DeadPrimary || ended.Plan?.Loss.Verdict == LossVerdict.None;
+        return isLossless ? BackOff.After(count, FirstPause, LongestPause) : null;
+    }
 
     /// <summary>Whether an earlier recovery is a reason not to begin one by itself. What moves replicas never holds back what gives a cluster a primary.</summary>
     private static bool HoldsBack(RecentRecovery earlier, RecoveryRequest request) =>
@@ -171,8 +203,13 @@ public static class RecoveryGate
     private static bool IsFailureFromTheFuture(RecentRecovery recovery, DateTimeOffset now) =>
         recovery.Status == RecoveryStatus.Failed && recovery.StartedAt > now + FailedRetry;
 
-    // A recovery that failed is tried again soon: what stood in its way may have gone. A standby that does not start was started several times already.
     private static DateTimeOffset BlockedUntil(RecentRecovery recovery, TimeSpan blockPeriod) =>
+        recovery.Pause is { } pause && pause < blockPeriod
+            ? recovery.StartedAt + pause
+            : RememberedUntil(recovery, blockPeriod);
+
+    // A recovery that failed is tried again soon: what stood in its way may have gone. A standby that does not start was started several times already.
+    private static DateTimeOffset RememberedUntil(RecentRecovery recovery, TimeSpan blockPeriod) =>
         recovery.StartedAt
         + (
             recovery is { Status: RecoveryStatus.Failed, Kind: not RecoveryKind.DeadStandby }

@@ -7,6 +7,18 @@ namespace Ham4Db.Functions.Clusters;
 /// <param name="Epoch">The epoch under which the cluster was observed.</param>
 public sealed record SetDesiredState(DesiredState Desired, long Epoch)
 {
+    /// <summary>The term as it was observed; null leaves it as it is.</summary>
+    public Term? Term { get; init; }
+
+    /// <summary>The decisions after the change. Another server that was seen as the primary ends any doubt about the role.</summary>
+    public ClusterState ApplyTo(ClusterState state) =>
+        state with
+        {
+            Desired = Desired with { Revision = Desired.Revision + 1 },
+            Term = Term ?? state.Term,
+            Unsettled = Term is null || Term.Key == state.Term?.Key ? state.Unsettled : null,
+        };
+
     /// <summary>Whether nothing has changed since the cluster was observed, and nothing is changing it now.</summary>
     public bool AppliesTo(ClusterState state) =>
         state is { ActiveRecovery: null, ActiveOperation: null }

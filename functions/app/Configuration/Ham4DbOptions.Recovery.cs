@@ -82,8 +82,11 @@ public sealed partial record Ham4DbOptions
     /// <summary>Period in which a recurring failure raises no new alert.</summary>
     public int FailureDetectionPeriodBlockMinutes { get; init; } = 60;
 
-    /// <summary>How long an unacknowledged recovery blocks the next automatic one.</summary>
+    /// <summary>How long an unacknowledged recovery blocks the next automatic one. Unless this is set, a protected cluster uses a short backoff after a failover that lost nothing.</summary>
     public int RecoveryPeriodBlockSeconds { get; init; } = 3600;
+
+    /// <summary>The configuration sets the block period, which then applies to protected clusters too.</summary>
+    internal bool IsRecoveryPeriodBlockSet { get; init; }
 
     /// <summary>Applies if <see cref="RecoveryPeriodBlockSeconds"/> is 0 or unset.</summary>
     [OptionRule(Max = int.MaxValue / 60)]

@@ -30,6 +30,24 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
     /// <summary>The step that points a replica at another source.</summary>
     public const string Repoint = "repoint";
 
+    /// <summary>The step that points a replica, which missed a change of the primary, at the new one.</summary>
+    public const string RejoinReplica = "rejoin-replica";
+
+    /// <summary>The step that makes a former primary a replica.</summary>
+    public const string RejoinOldPrimary = "rejoin-old-primary";
+
+    /// <summary>The step in which a candidate applies what it has received.</summary>
+    public const string WaitForApply = "wait-for-apply";
+
+    /// <summary>The step that starts a replica again after its recovery was aborted.</summary>
+    public const string Restart = "restart-replication";
+
+    /// <summary>The step that makes the old primary of an aborted failover writable again.</summary>
+    public const string Unfence = "unfence-old-primary";
+
+    /// <summary>The step that makes the old primary of an aborted switchover writable again.</summary>
+    public const string UndoDemotion = "undo-demotion";
+
     /// <summary>The targets of the steps of a kind that a recovery has begun, also in a process that has died.</summary>
     public async Task<IReadOnlySet<InstanceKey>> BegunAsync(
         FencingToken ticket,
@@ -92,7 +110,8 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
             EndedAt: null,
             Error: ""
         );
-        await store.Steps.SaveAsync(record, cancellationToken);
+        // A stalled store ignores the token, and a write stop must end at its deadline.
+        await store.Steps.SaveAsync(record, cancellationToken).WaitAsync(cancellationToken);
         try
         {
             await run();
@@ -114,7 +133,19 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
         finally
         {
             metrics.Stepped(step, record.Error.Length == 0, (record.EndedAt ?? record.StartedAt) - record.StartedAt);
-            await store.Steps.SaveAsync(record, CancellationToken.None);
+            await SaveEndAsync(record, cancellationToken);
+        }
+    }
+
+    private async Task SaveEndAsync(RecoveryStepRecord record, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await store.Steps.SaveAsync(record, CancellationToken.None).WaitAsync(cancellationToken);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // The write goes on, and the caller learns of the cancellation from its next step.
         }
     }
 }

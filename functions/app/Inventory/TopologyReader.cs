@@ -1,5 +1,4 @@
 using Ham4Db.Core.Gtid;
-using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Agents;
@@ -125,20 +124,19 @@ public sealed class TopologyReader(
         var before = clock.Align(member);
 
         // A new primary can restart before its first probe as one, and has then lost what its promotion gave it.
-        if (outcome.Succeeded)
+        if (outcome.Snapshot is { } seen)
         {
             before = before with
             {
-                Snapshot = Promoted(before, state),
-                RestartedReadOnly = before.RestartedReadOnly || LostPromotionAtRestart(before, state),
+                Snapshot = TermView.Promoted(before, state),
+                RestartedReadOnly = before.RestartedReadOnly || state.Term?.OwesWritesTo(seen) == true,
             };
         }
 
         return Apply(before, outcome, time.GetUtcNow()) with
         {
             Clock = clock,
-            RestartedDuringRecovery = FindInterruptedRecovery(before, outcome, state),
-            ProbedAfterEpoch = outcome.Succeeded ? state.LatestPromotion?.Epoch ?? 0 : member.ProbedAfterEpoch,
+            ProbedAfterEpoch = outcome.Succeeded ? state.Term?.Epoch ?? 0 : member.ProbedAfterEpoch,
         };
     }
 
@@ -198,25 +196,6 @@ public sealed class TopologyReader(
         before is { IsUnseen: false, Snapshot: { IsReadOnly: false, Replication: null } }
         && now.HasRestartedSince(before.Snapshot);
 
-    // Only the end of the recovery tells whether the candidate became the primary, so the restart is kept until then.
-    private static string? FindInterruptedRecovery(ClusterMember before, ProbeOutcome outcome, ClusterState state)
-    {
-        if (outcome.Snapshot is not { } now)
-        {
-            return before.RestartedDuringRecovery;
-        }
-
-        if (now is not { IsReadOnly: true, Replication: null } || state.ActiveRecovery?.Plan?.Candidate != now.Key)
-        {
-            return null;
-        }
-
-        return HasRestarted(before, now) ? state.ActiveRecovery.Uid : before.RestartedDuringRecovery;
-    }
-
-    private static bool LostPromotionAtRestart(ClusterMember member, ClusterState state) =>
-        state.LastRecovery is { } last && last.Uid == member.RestartedDuringRecovery && last.Successor == member.Key;
-
     // The uptime cannot tell the restart of a server that had only just started, but its closed port does.
     private static bool HasRestarted(ClusterMember before, InstanceSnapshot now) =>
         !before.IsUnseen && (before.RefusesConnections || now.HasRestartedSince(before.Snapshot));
@@ -237,7 +216,10 @@ public sealed class TopologyReader(
     {
         var now = time.GetUtcNow();
         var clock = time.GetClockMark();
-        var placed = NamedChannels.Place(members).Select(member => Decide(clock.Align(member), state, now)).ToList();
+        var placed = NamedChannels
+            .Place(members)
+            .Select(member => Decide(clock.Align(member), members, state, now))
+            .ToList();
         var decided = SynchronousStandbys.Mark(clusterId, placed);
         var topology = new ClusterTopology(clusterId, decided);
         var alias = ClusterAlias.Suggested(topology, state);
@@ -247,20 +229,19 @@ public sealed class TopologyReader(
             && ClusterNames
                 .Of(options, new ClusterTopology(clusterId, decided, alias) { FormerAlias = state.FormerAlias })
                 .AreChosenBy(filters);
+        // Once a recovery has a plan, the cluster's settings are that plan's work in progress.
+        var desired = state.ActiveRecovery?.Plan is null
+            ? DesiredStateLearner.Learn(state.Desired, topology, state.Term?.Key)
+            : state.Desired;
+        var departed = desired.Members.Where(entry => entry.HasDeparted).Select(entry => entry.Key).ToList();
         var related = decided.Select(m =>
             OtherManagers.Mark(m, ignoresManager) with
             {
                 ErrantGtidSet = Errant(topology, m, state),
+                HasDeparted = departed.Contains(m.Key) && Departures.IsAlone(topology, m),
             }
         );
-        return new ClusterTopology(clusterId, related, alias)
-        {
-            FormerAlias = state.FormerAlias,
-            // Once a recovery has a plan, the cluster's settings are that plan's work in progress.
-            Desired = state.ActiveRecovery?.Plan is null
-                ? DesiredStateLearner.Learn(state.Desired, topology, state.LatestPromotion?.Key)
-                : state.Desired,
-        };
+        return new ClusterTopology(clusterId, related, alias) { FormerAlias = state.FormerAlias, Desired = desired };
     }
 
     // A demoted primary replicates from nobody: what only it has was found when it was to rejoin.
@@ -271,7 +252,12 @@ public sealed class TopologyReader(
             ? demoted.ErrantGtidSet
             : ErrantTransactions.Find(topology, member.Key);
 
-    private static ClusterMember Decide(ClusterMember member, ClusterState state, DateTimeOffset now)
+    private static ClusterMember Decide(
+        ClusterMember member,
+        IEnumerable<ClusterMember> members,
+        ClusterState state,
+        DateTimeOffset now
+    )
     {
         var row = FleetTables.RowKey(member.Key);
         var isRebuilding = state.IsRebuilding(member.Key);
@@ -281,7 +267,7 @@ public sealed class TopologyReader(
                 : (PromotionRule?)null;
         return member with
         {
-            Snapshot = Promoted(member, state),
+            Snapshot = TermView.Granted(member, members, state),
             IsRebuilding = isRebuilding,
             InMaintenance = isRebuilding || state.Maintenance.GetValueOrDefault(row)?.IsActive(now) == true,
             Downtime = state.Downtimes.TryGetValue(row, out var downtime) && downtime.EndsAt > now ? downtime : null,
@@ -298,26 +284,4 @@ public sealed class TopologyReader(
     // A refused connection proves that a server is down only for as long as its host keeps refusing.
     private static bool MayHaveRestarted(ClusterMember member) =>
         member is { IsLastCheckValid: false, IsSilent: true, IsKnownDown: false, Snapshot.IsReadOnly: false };
-
-    // A new primary that dies before it was probed as one is a dead primary all the same, and not a dead replica of the old one.
-    private static InstanceSnapshot Promoted(ClusterMember member, ClusterState state)
-    {
-        var snapshot = member.Snapshot;
-        if (state.LatestPromotion is not { } latest || latest.Key != snapshot.Key || latest.Precedes(member))
-        {
-            return snapshot;
-        }
-        // Its successor is to wait for replicas as it was made to.
-        var semiSync =
-            state.LastRecovery is { Plan: { UsesSemiSync: true } plan } last
-            && plan.Commits?.Outcome != CommitOutcome.Degraded
-            && last.Successor == snapshot.Key
-                ? snapshot.SemiSync with
-                {
-                    SourceEnabled = true,
-                    WaitForReplicaCount = plan.SemiSyncWaitCount ?? snapshot.SemiSync.WaitForReplicaCount,
-                }
-                : snapshot.SemiSync;
-        return snapshot with { Replication = null, IsReadOnly = false, SemiSync = semiSync };
-    }
 }

@@ -84,6 +84,14 @@ public static class SharedStorage
     internal static ClusterState KeepPromotion(MergedRow row)
     {
         var merged = Read(row.Merged);
+
+        // What one place only observed must not replace the other's promotion.
+        var promoted = new[] { Read(row.Ours).Term, Read(row.Theirs).Term }.MaxBy(term => term?.Epoch ?? 0);
+        if (promoted?.Epoch > merged.Term?.Epoch)
+        {
+            merged = merged with { Term = promoted };
+        }
+
         if (merged.ActiveRecovery is not { } kept || kept.Kind.ChangesPrimary())
         {
             return merged;
@@ -111,9 +119,7 @@ public static class SharedStorage
         {
             Demoted =
             [
-                .. merged.Demoted.Where(d =>
-                    merged.LatestPromotion is not { } latest || d.Key != latest.Key || d.At > latest.At
-                ),
+                .. merged.Demoted.Where(d => merged.Term is not { } latest || d.Key != latest.Key || d.At > latest.At),
             ],
             Epoch = merged.ActiveRecovery?.Epoch ?? merged.ActiveOperation?.Epoch ?? merged.Epoch,
         };

@@ -18,6 +18,7 @@ public sealed class ClusterEvaluation(
     FullProbes probes,
     RecoveryTrigger trigger,
     OrphanedWork orphans,
+    UnsettledWork unsettled,
     StalledWork stalls,
     Reconciler reconciler,
     HealthAnnouncer health,
@@ -37,7 +38,7 @@ public sealed class ClusterEvaluation(
     private static readonly TimeSpan TellEvery = TimeSpan.FromMinutes(1);
 
     private readonly SemaphoreSlim _running = new(1, 1);
-    private (string? Recovery, string? Operation) _last;
+    private (string? Recovery, long? Epoch, string? Operation) _last;
 
     /// <summary>Evaluates after regular probes.</summary>
     public Task RunAsync(DurableTaskClient client, CancellationToken cancellationToken) =>
@@ -122,12 +123,20 @@ public sealed class ClusterEvaluation(
 
         var record = await writer.DescribeAsync(topology, findings, cancellationToken);
         await orphans.ResumeAsync(record, topology, client, cancellationToken);
+
+        // Anything else that began now would compete with the resumed recovery for the epoch.
+        if (await unsettled.TryResumeAsync(topology, client, cancellationToken))
+        {
+            await writer.WriteAsync(record, topology, cancellationToken);
+            return;
+        }
+
         await trigger.StartAsync(record, topology, silent, client, cancellationToken);
         await writer.WriteAsync(record, topology, cancellationToken);
         await primaries.RunAsync(record, topology);
         await detections.SignalAsync(record, topology, client, cancellationToken);
         await demotions.ReviewAsync(topology, client, cancellationToken);
-        await reconciler.RunAsync(topology, client, cancellationToken);
+        await reconciler.RunAsync(record, topology, client, cancellationToken);
         await health.RunAsync(record, topology, client, cancellationToken);
         await stalls.CheckAsync(record, client, cancellationToken);
     }
@@ -161,7 +170,7 @@ public sealed class ClusterEvaluation(
             }
         }
 
-        var ended = (cluster.State.LastRecovery?.Uid, cluster.State.LastOperation?.Uid);
+        var ended = (state.LastRecovery?.Uid, state.LastRecovery?.Epoch, state.LastOperation?.Uid);
         if (ended == _last)
         {
             return;

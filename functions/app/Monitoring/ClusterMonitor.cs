@@ -91,7 +91,7 @@ public sealed class ClusterMonitor(
 
         var state = await cluster.ReadStateAsync(isToAct: false, cancellationToken);
         if (
-            cluster.State.LastRecovery?.Uid != state.LastRecovery?.Uid
+            cluster.State.LastRecovery?.Epoch != state.LastRecovery?.Epoch
             || cluster.State.Demoted.Count != state.Demoted.Count
         )
         {

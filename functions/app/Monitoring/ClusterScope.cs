@@ -24,6 +24,7 @@ public static class ClusterScope
             .AddScoped<ClusterEvaluation>()
             .AddScoped<RecoveryTrigger>()
             .AddScoped<OrphanedWork>()
+            .AddScoped<UnsettledWork>()
             .AddScoped<StalledWork>()
             .AddScoped<Rejoins>()
             .AddScoped<Rebuilds>()

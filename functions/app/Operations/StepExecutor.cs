@@ -48,11 +48,23 @@ public sealed class StepExecutor(
             session =>
                 WhileInChargeAsync(
                     ticket,
-                    stop => RunActionAsync(new StepRun(ticket, step, session, engines), stop),
+                    stop =>
+                        step.Action == StepAction.Writable
+                            ? GrantAsync(target, stop)
+                            : RunActionAsync(new StepRun(ticket, step, session, engines), stop),
                     cancellationToken
                 ),
             cancellationToken
         );
+    }
+
+    // Outside a protected cluster, the operator may have no replica left and wants commits that do not wait.
+    private static async Task GrantAsync(FencedSession target, CancellationToken cancellationToken)
+    {
+        var state = await target.EnsureInChargeAsync(cancellationToken);
+        var isProtected = state.Term is { IsProtected: true } term && term.Key == target.Key;
+        var commits = isProtected ? await target.ReadReopeningAsync(cancellationToken) : CommitSettings.Unchanged;
+        await WriteAccess.GrantAsync(target, new WriteGrant(commits, EnsureLocksAsync: null), cancellationToken);
     }
 
     private async Task RunActionAsync(StepRun run, CancellationToken cancellationToken)

@@ -18,6 +18,8 @@ public sealed class OutageEvidence(
     TimeProvider time
 )
 {
+    private const int FailuresOfAnOutage = 2;
+
     // Primaries that go silent within this time of each other are taken for victims of one event.
     private static readonly TimeSpan SameEvent = TimeSpan.FromSeconds(10);
 
@@ -32,6 +34,7 @@ public sealed class OutageEvidence(
     {
         var outage = instance.Outage;
         outage?.WasPrimary |= IsReplaceable(instance.Key);
+        NoteMembers(instance);
         if (outage is { IsProcessDown: false, WasPrimary: true })
         {
             suspicions.Suspect(instance.Key, outage.Since);
@@ -56,6 +59,7 @@ public sealed class OutageEvidence(
             return null;
         }
 
+        NoteMembers(instance);
         var key = instance.Key;
         var duration = time.GetSteadyNow() - outage.Since;
         var others = managers.Living.Where(manager => manager.Name != managers.Name).ToList();
@@ -88,7 +92,7 @@ public sealed class OutageEvidence(
             Duration = time.GetSteadyNow() - outage.QuietSince,
             IsProcessDown = outage.IsProcessDown,
             Silence = outage.MeasureSilence(time.GetSteadyNow()),
-            IsRestarting = outage.IsRestarting,
+            IsRestarting = outage.IsRestarting || outage.WasTotal,
             BeganUnseen = beganUnseen,
             RanUnseen =
                 outage.RanUnseen
@@ -144,6 +148,13 @@ public sealed class OutageEvidence(
     // A primary's settings are known only if full probes succeeded until its outage began. One probe may be missing.
     private bool WasProbedUntil(InstanceProbeState instance, DateTimeOffset outageBegan) =>
         outageBegan - instance.ConfirmedAt <= TimeSpan.FromSeconds(2 * options.InstancePollSeconds) + ProbeDelay;
+
+    // A probe that merely timed out on a busy manager is no outage.
+    private void NoteMembers(InstanceProbeState instance) =>
+        instance.Outage?.NoteMembers(
+            cluster.Instances.Values.Any(other => other != instance && other.Failures < FailuresOfAnOutage),
+            time.GetSteadyNow()
+        );
 
     private bool IsReplaceable(InstanceKey key)
     {

@@ -21,6 +21,7 @@ public sealed class OutageState(DateTimeOffset since)
     private int _silentPrimaries;
     private Dictionary<InstanceKey, BinlogCoordinates> _received = [];
     private bool _isReportedDown;
+    private bool _isTotal;
     private bool _haveReplicasOutlasted;
 
     /// <summary>When the first unanswered ping was sent.</summary>
@@ -34,6 +35,9 @@ public sealed class OutageState(DateTimeOffset since)
 
     /// <summary>Other primaries were silent with it for longer than a few missed pings, even if they are back now.</summary>
     public bool WasShared { get; private set; }
+
+    /// <summary>For a time, no member of the cluster responded.</summary>
+    public bool WasTotal { get; private set; }
 
     /// <summary>The server announced a shutdown or a recovery during this outage.</summary>
     public bool IsRestarting { get; private set; }
@@ -63,6 +67,18 @@ public sealed class OutageState(DateTimeOffset since)
         _isReportedDown = failure.IsDown;
         var isClosed = failure.IsDown || failure.Kind is ProbeFailureKind.Refused or ProbeFailureKind.Disconnected;
         _closedSince = isClosed ? _closedSince ?? now : null;
+    }
+
+    /// <summary>Records whether any other member responds. After a total outage, all of them get time to return.</summary>
+    public void NoteMembers(bool isAnyResponding, DateTimeOffset now)
+    {
+        if (_isTotal && isAnyResponding)
+        {
+            _toleranceRestartedAt = now;
+            WasTotal = true;
+        }
+
+        _isTotal = !isAnyResponding;
     }
 
     /// <summary>Records that replicas still called themselves connected.</summary>

@@ -1,4 +1,6 @@
 using Ham4Db.Core.Rebuilding;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.State.Clusters;
@@ -7,23 +9,43 @@ using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Rebuilding;
 
-/// <summary>Opens the rebuild of a former primary that has diverged. It is tried once for each demotion.</summary>
+/// <summary>Opens the rebuild of a former primary that has diverged. A protected cluster retries with a backoff, and any other tries once.</summary>
 public sealed partial class AutoRebuild(
     FleetStore store,
     TopologyReader reader,
     RebuildPlanning planning,
+    Ham4DbOptions options,
+    TimeProvider time,
     ILogger<AutoRebuild> logger
 )
 {
-    /// <summary>Whether a member has diverged and no operator has taken it over.</summary>
-    public static bool IsDue(ClusterState state, ClusterMember member) =>
-        !state.AreRecoveriesDisabled
-        && member is { IsDiverged: true, InMaintenance: false, Downtime: null or { Reason: Downtime.LostInRecovery } }
-        && state.Demoted.Any(d =>
-            d.Key == member.Key
-            && d is { WasRebuildTried: false, ApprovalUid: "" }
-            && (d.AwaitsDecision || d.Key.Engine == DatabaseEngine.MySql)
-        );
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
+
+    /// <summary>The members that have diverged, that the policy covers, and that no operator has taken over.</summary>
+    public static IEnumerable<ClusterMember> FindDue(
+        ClusterState state,
+        ClusterTopology topology,
+        Ham4DbOptions options,
+        DateTimeOffset now
+    )
+    {
+        if (state.AreRecoveriesDisabled || state.Demoted.Count == 0)
+        {
+            return [];
+        }
+
+        var isChosen = ClusterNames.Of(options, topology).AreChosenBy(options.AutoRebuildClusterFilters);
+        return state
+            .Demoted.Where(d => d.ApprovalUid.Length == 0 && (d.AwaitsDecision || d.Key.Engine == DatabaseEngine.MySql))
+            .Where(d => (isChosen && !d.WasRebuildTried) || (d.WasProtected && MayTry(state, d, now)))
+            .Select(d => topology.Members.GetValueOrDefault(d.Key))
+            .OfType<ClusterMember>()
+            .Where(member =>
+                member
+                    is { IsDiverged: true, InMaintenance: false, Downtime: null or { Reason: Downtime.LostInRecovery } }
+            );
+    }
 
     /// <summary>Plans and opens the rebuild. The cluster's monitor then starts it.</summary>
     [Function(DurableNames.AutoRebuild)]
@@ -46,7 +68,7 @@ public sealed partial class AutoRebuild(
     {
         var state = await store.States.GetAsync(id.ClusterId, context.CancellationToken);
         var topology = await reader.ReadAsync(id.ClusterId, context.CancellationToken);
-        foreach (var member in topology.Members.Values.Where(member => IsDue(state, member)))
+        foreach (var member in FindDue(state, topology, options, time.GetUtcNow()))
         {
             var (plan, record) = await planning.PlanAsync(
                 id.ClusterId,
@@ -60,6 +82,16 @@ public sealed partial class AutoRebuild(
             LogRefused(logger, member.Key, plan.Refusals[0]);
         }
         return null;
+    }
+
+    // An operator who has canceled or requested a rebuild has taken the server over.
+    private static bool MayTry(ClusterState state, DemotedInstance demoted, DateTimeOffset now)
+    {
+        var tried = state.Rebuilds.Where(r => r.Request.Instance == demoted.Key && r.StartedAt >= demoted.At).ToList();
+        return tried.TrueForAll(r =>
+            r is { CanceledBy: null, Actor: RecoveryRequest.AutomaticActor }
+            && now - r.StartedAt >= BackOff.After(tried.Count, FirstPause, LongestPause)
+        );
     }
 
     [LoggerMessage(

@@ -61,7 +61,7 @@ public sealed class RebuildPlanning(
             Uid = random.NewId(),
             Request = request with { Donor = plan.Donor },
             Primary = topology.Primary?.Key ?? key,
-            PromotionEpoch = state.LatestPromotion?.Epoch ?? 0,
+            PromotionEpoch = state.Term?.Epoch ?? 0,
             StartedAt = time.GetUtcNow(),
             DelaySeconds = (server ?? topology.Members.GetValueOrDefault(key)?.Snapshot)?.Replication?.DelaySeconds
                 ?? 0,

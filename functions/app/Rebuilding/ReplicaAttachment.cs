@@ -5,6 +5,7 @@ using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.State.Recovery;
@@ -196,7 +197,7 @@ public sealed class ReplicaAttachment(
     {
         // super_read_only prevents ALTER EVENT. It also stops events, so only the second attempt has to succeed.
         await WriteFence.SwitchEventsAsync(session, enabled: false, cancellationToken);
-        await session.SetReadOnlyAsync(readOnly: true, cancellationToken);
+        await WriteAccess.RevokeAsync(session, cancellationToken);
         await session.SetEventsAsync(enabled: false, cancellationToken);
         var quiet = await session.ProbeAsync(cancellationToken);
         if (

@@ -12,10 +12,11 @@ public sealed class Rebuilds(
     MonitoredCluster cluster,
     StartThrottle starts,
     GlobalSwitchCache globalSwitch,
-    Ham4DbOptions options
+    Ham4DbOptions options,
+    TimeProvider time
 )
 {
-    private static readonly TimeSpan PlanAgain = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PlanAgain = TimeSpan.FromSeconds(10);
 
     /// <summary>Runs after each evaluation of the cluster.</summary>
     public async Task RunAsync(ClusterTopology topology, DurableTaskClient client, CancellationToken cancellationToken)
@@ -32,18 +33,12 @@ public sealed class Rebuilds(
                 cancellationToken
             );
         }
-        if (
-            options.AutoRebuildClusterFilters.Count == 0
-            || !topology.Members.Values.Any(member => AutoRebuild.IsDue(state, member))
-        )
+        if (!AutoRebuild.FindDue(state, topology, options, time.GetUtcNow()).Any())
         {
             return;
         }
         var everywhere = await globalSwitch.ReadAsync(cancellationToken);
-        if (
-            !everywhere.AreRecoveriesDisabled
-            && ClusterNames.Of(options, topology).AreChosenBy(options.AutoRebuildClusterFilters)
-        )
+        if (!everywhere.AreRecoveriesDisabled && !ObserveOnly.Applies(options, topology))
         {
             await starts.StartAsync(
                 $"auto-rebuild:{new DurableKey(cluster.Id, state.Generation)}",

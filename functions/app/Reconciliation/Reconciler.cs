@@ -1,17 +1,20 @@
 using Ham4Db.Core.Operations;
+using Ham4Db.Core.Protection;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store.Caches;
 
 namespace Ham4Db.Functions.Reconciliation;
 
-/// <summary>Stores what a cluster teaches about its desired state, and starts the repair of each safe difference.</summary>
+/// <summary>Stores what a cluster teaches about its desired state and its term, and starts the repair of each safe difference.</summary>
 /// <remarks>
 /// A repair of settings is the operation <c>reconcile</c>. Like any operation it plans again on fresh probes, runs under
 /// the cluster's epoch and locks, and gives way to a recovery.
@@ -33,7 +36,12 @@ public sealed class Reconciler(
     private readonly RepairSchedule _schedule = new(time);
 
     /// <summary>Runs after each evaluation of the cluster.</summary>
-    public async Task RunAsync(ClusterTopology topology, DurableTaskClient client, CancellationToken cancellationToken)
+    public async Task RunAsync(
+        ClusterRecord record,
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         await rejoins.AcceptPromotedAsync(topology, client, cancellationToken);
         if (cluster.State.ActiveRecovery is not null)
@@ -44,9 +52,14 @@ public sealed class Reconciler(
         await ReleaseCommitsAsync(topology, cancellationToken);
         await rebuilds.RunAsync(topology, client, cancellationToken);
         var isStored = ReferenceEquals(topology.Desired, cluster.State.Desired);
-        if (!isStored && starts.May("desired", StoreAgain))
+        var term = TermLearner.Learn(
+            cluster.State,
+            topology,
+            await JudgeProtectionAsync(record, topology, cancellationToken)
+        );
+        if ((!isStored || term != cluster.State.Term) && starts.May("desired", StoreAgain))
         {
-            var change = new SetDesiredState(topology.Desired, cluster.State.Epoch);
+            var change = new SetDesiredState(topology.Desired, cluster.State.Epoch) { Term = term };
             await cluster.SignalAsync(client, ClusterOperations.SetDesiredState, change, cancellationToken);
         }
 
@@ -68,6 +81,22 @@ public sealed class Reconciler(
                 await RepairAsync(difference, topology, client, cancellationToken);
             }
         }
+    }
+
+    private async Task<ClusterProtection?> JudgeProtectionAsync(
+        ClusterRecord record,
+        ClusterTopology topology,
+        CancellationToken cancellationToken
+    )
+    {
+        if (record.Setups is not [_, ..] && cluster.State.Term is not { IsProtected: true })
+        {
+            return null;
+        }
+
+        var now = time.GetUtcNow();
+        var view = new ClusterView(record, topology, cluster.State, new Heartbeat(now, "", 0), options, now);
+        return StoredProtection.Of(view, await globalSwitch.ReadAsync(cancellationToken));
     }
 
     private async Task ReleaseCommitsAsync(ClusterTopology topology, CancellationToken cancellationToken)

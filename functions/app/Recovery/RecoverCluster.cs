@@ -113,7 +113,13 @@ public static class RecoverCluster
         var (switched, promotion) = await run.StepAsync<PromotionResult>(DurableNames.SwitchPrimary, step);
         if (!switched.IsDone)
         {
-            return outcome.With(switched.Reason) with { StaysDemoted = switched.Outcome == StepOutcome.Unknown };
+            var isInDoubt = switched.Outcome == StepOutcome.Unknown;
+            return outcome.With(switched.Reason) with
+            {
+                StaysDemoted = isInDoubt,
+                IsInDoubt = isInDoubt,
+                Stranded = promotion is { IsStranded: true } ? [step.Plan!.Candidate!.Value] : [],
+            };
         }
 
         outcome = await run.RepointAsync(step, outcome, promotion!.Repointed);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Sessions;
@@ -26,6 +27,11 @@ public sealed class RouterHolds(
     private const double DrainShareOfBudget = 0.2;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
+
+    // Longer than a release through the store waits for the routers, so that the two never overlap.
+    private static readonly TimeSpan StorePatience = ConnectTimeout + TimeSpan.FromMilliseconds(250);
+
+    private readonly ConcurrentDictionary<string, List<Router>> _held = new(StringComparer.Ordinal);
 
     /// <summary>Holds the routers that answer, and gives their open transactions a share of the budget to end.</summary>
     /// <returns>How much of the budget was used.</returns>
@@ -61,6 +67,8 @@ public sealed class RouterHolds(
             return TimeSpan.Zero;
         }
 
+        _held[ticket.Uid] = routers;
+
         // Clients still write while the connections are made, so a router that is down costs them nothing.
         var sessions = await Task.WhenAll(routers.Select(router => TryOpenAsync(router, ticket, route.Primary)));
         var started = time.GetTimestamp();
@@ -76,10 +84,38 @@ public sealed class RouterHolds(
 
     /// <summary>Ends the hold of this switchover, if it is still in force. It does not throw.</summary>
     /// <returns>A task that ends when the routers were told, or have had a second for it.</returns>
-    public Task ReleaseAsync(FencingToken ticket) =>
-        ReleaseAsync(ticket, route => route.Hold is not null && route.Epoch <= ticket.Epoch);
+    public async Task ReleaseAsync(FencingToken ticket)
+    {
+        var releasing = ReleaseAsync(ticket, route => route.Hold is not null && route.Epoch <= ticket.Epoch);
+        if (_held.TryRemove(ticket.Uid, out var routers))
+        {
+            // Clients are waiting, so a store that is stalled or full does not keep the routers held.
+            await Task.WhenAny(releasing, Task.Delay(StorePatience, time));
+            if (releasing is not { IsCompleted: true, Result: true })
+            {
+                await Task.WhenAll(routers.Select(router => ReleaseDirectlyAsync(router, ticket.ClusterId)));
+            }
+        }
 
-    private async Task ReleaseAsync(FencingToken ticket, Func<ClusterRoute, bool> isDue)
+        await releasing;
+    }
+
+    private async Task ReleaseDirectlyAsync(Router router, string clusterId)
+    {
+        using var deadline = new CancellationTokenSource(ConnectTimeout, time);
+        try
+        {
+            await using var session = await router.OpenAsync([], deadline.Token);
+            await session.ReleaseAsync(deadline.Token);
+        }
+        catch (Exception exception)
+        {
+            RoutingLog.Failed(logger, exception, clusterId);
+        }
+    }
+
+    /// <returns>False if the store did not take the release.</returns>
+    private async Task<bool> ReleaseAsync(FencingToken ticket, Func<ClusterRoute, bool> isDue)
     {
         try
         {
@@ -88,7 +124,7 @@ public sealed class RouterHolds(
                 : null;
             if (route is null || !isDue(route))
             {
-                return;
+                return true;
             }
 
             await store.Routes.UpdateAsync(
@@ -97,10 +133,12 @@ public sealed class RouterHolds(
                 CancellationToken.None
             );
             await Task.WhenAny(updater.UpdateAllAsync(route, proven: null), Task.Delay(ConnectTimeout, time));
+            return true;
         }
         catch (Exception exception)
         {
             RoutingLog.Failed(logger, exception, ticket.ClusterId);
+            return false;
         }
     }
 

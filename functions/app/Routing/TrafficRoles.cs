@@ -16,7 +16,9 @@ internal static class TrafficRoles
     public static InstanceKey? Observed(ClusterTopology topology, ClusterState state)
     {
         var writable = topology
-            .Members.Values.Where(m => m is { IsLastCheckValid: true, Snapshot.IsReadOnly: false, IsDemoted: false })
+            .Members.Values.Where(m =>
+                m is { IsLastCheckValid: true, Snapshot.IsReadOnly: false, IsDemoted: false, HasDeparted: false }
+            )
             .Where(m => topology.CanonicalKey(m.Key) == m.Key)
             .Where(m => topology.IsPrimary(m.Key) || topology.IsCoPrimary(m.Key))
             .ToList();
@@ -25,8 +27,7 @@ internal static class TrafficRoles
             return null;
         }
 
-        var isCurrent =
-            state.LatestPromotion is not { } latest || latest.Key == primary.Key || latest.Precedes(primary);
+        var isCurrent = state.Term is not { } latest || latest.Key == primary.Key || latest.Precedes(primary);
         return isCurrent ? primary.Key : null;
     }
 

@@ -175,7 +175,7 @@ internal sealed class Recoveries(
             ?? throw OperationException.Refused($"Cluster {view.Record.Name} has no known primary.");
 
         // Right after a promotion, the stored probes still show the primary that it replaced.
-        return view.State.LatestPromotion is { } latest && !latest.Precedes(primary) ? latest.Key : primary.Key;
+        return view.State.Term is { } latest && !latest.Precedes(primary) ? latest.Key : primary.Key;
     }
 
     private static void EnsureMember(ClusterView view, InstanceKey? designated)

@@ -36,7 +36,7 @@ public sealed class FencedSession(
             message,
             async () =>
             {
-                var state = await EnsureInChargeAsync(store, ticket, cancellationToken);
+                var state = await EnsureInChargeAsync(cancellationToken).WaitAsync(cancellationToken);
                 if (step == RecoveryTimeline.Promote)
                 {
                     AssertPromotion(state);
@@ -49,10 +49,19 @@ public sealed class FencedSession(
 
     /// <summary>Throws unless the recovery or operation is the one in charge.</summary>
     /// <exception cref="RecoverySupersededException">It is not.</exception>
-    public Task EnsureInChargeAsync(CancellationToken cancellationToken) =>
+    public Task<ClusterState> EnsureInChargeAsync(CancellationToken cancellationToken) =>
         EnsureInChargeAsync(store, ticket, cancellationToken);
 
-    /// <inheritdoc/>
+    /// <summary>What this server, the primary, needs to accept writes again.</summary>
+    /// <exception cref="RecoverySupersededException">The recovery or operation is no longer the one in charge.</exception>
+    internal async Task<CommitSettings> ReadReopeningAsync(CancellationToken cancellationToken)
+    {
+        var snapshot = await session.ProbeAsync(cancellationToken);
+        var state = await EnsureInChargeAsync(cancellationToken);
+        return CommitSettings.ForReopening(state, snapshot);
+    }
+
+    /// <inheritdoc />
     public ValueTask DisposeAsync() => session.DisposeAsync();
 
     /// <summary>Throws unless <paramref name="ticket"/> is that of the cluster's active recovery or operation.</summary>

@@ -31,16 +31,14 @@ public sealed class MergedDecisionsTests
         {
             Epoch = 9,
             Demoted = [Demoted(back), Demoted(gone)],
-            LatestPromotion = new LatestPromotion(back, Then.AddMinutes(1)),
+            Term = new Term(back, Then.AddMinutes(1)),
         };
         var settled = SharedStorage.Settled(merged);
         Assert.Equal([gone], settled.Demoted.Select(d => d.Key));
         Assert.Equal(9, settled.Epoch);
         Assert.Equal(
             2,
-            SharedStorage
-                .Settled(merged with { LatestPromotion = new LatestPromotion(back, Then.AddMinutes(-1)) })
-                .Demoted.Count
+            SharedStorage.Settled(merged with { Term = new Term(back, Then.AddMinutes(-1)) }).Demoted.Count
         );
     }
 

@@ -34,7 +34,7 @@ public sealed class TopologyReaderTests
         ];
         var state = new ClusterState
         {
-            LatestPromotion = new LatestPromotion(successor, seen.SeenAt + (secondsAfterItWasSeen * Second)),
+            Term = new Term(successor, seen.SeenAt + (secondsAfterItWasSeen * Second)),
             Demoted = [new DemotedInstance { Key = old, RecoveryUid = "1" }],
         };
 
@@ -60,7 +60,7 @@ public sealed class TopologyReaderTests
         };
         var state = new ClusterState
         {
-            LatestPromotion = new LatestPromotion(keys[1], seen.SeenAt + Second),
+            Term = new Term(keys[1], seen.SeenAt + Second),
             LastRecovery = new RecoveryRecord
             {
                 Uid = "1",
@@ -96,13 +96,14 @@ public sealed class TopologyReaderTests
     {
         var fleet = new ScriptedFleet();
         var keys = fleet.AddCluster("db");
-        var replica = fleet[keys[1]].Snapshot(fleet) with { UptimeSeconds = 100 };
+        var replica = fleet[keys[1]].Snapshot(fleet) with { UptimeSeconds = 100, StartedAt = DateTimeOffset.UnixEpoch };
         var readOnly = replica with
         {
             Replication = null,
             IsReadOnly = true,
             SeenAt = replica.SeenAt + (10 * Second),
             UptimeSeconds = restarts ? 5 : 110,
+            StartedAt = restarts ? replica.StartedAt + (105 * Second) : replica.StartedAt,
         };
         var probe = new ProbeOutcome(readOnly, null);
         var plan = new RecoveryPlan
@@ -120,7 +121,10 @@ public sealed class TopologyReaderTests
             Plan = plan,
         };
         var running = new ClusterState { ActiveRecovery = recovery };
-        var ended = new ClusterState { LastRecovery = recovery with { Successor = isPromoted ? keys[1] : null } };
+        var ended = new ClusterState
+        {
+            Term = new Term(keys[isPromoted ? 1 : 0], replica.SeenAt) { Process = replica.StartedAt },
+        };
 
         var first = TopologyReader.Record(
             new ClusterMember { Snapshot = replica },

@@ -5,6 +5,7 @@ using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Monitoring.Measurements;
+using Ham4Db.Functions.Reconciliation;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.Store;
@@ -125,8 +126,13 @@ public sealed class ClusterMonitorTests : IDisposable
         }
 
         var provider = services.BuildServiceProvider();
-        var desired = (await provider.GetRequiredService<TopologyReader>().ReadAsync(Cluster, Token)).Desired;
-        await _folder.Store.States.TrySaveAsync(Cluster, new ClusterState { Desired = desired }, version: null, Token);
+        var topology = await provider.GetRequiredService<TopologyReader>().ReadAsync(Cluster, Token);
+        var learned = new ClusterState
+        {
+            Desired = topology.Desired,
+            Term = TermLearner.Learn(new(), topology, protection: null),
+        };
+        await _folder.Store.States.TrySaveAsync(Cluster, learned, version: null, Token);
         return provider;
     }
 }

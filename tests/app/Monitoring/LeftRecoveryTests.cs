@@ -131,7 +131,7 @@ public sealed class LeftRecoveryTests
         var record = await host.Store.Recoveries.FindAsync("left", Token);
         Assert.Equal(hasPromoted ? RecoveryStatus.Succeeded : RecoveryStatus.Failed, record!.Status);
         state = await host.Store.States.GetAsync(cluster, Token);
-        Assert.Equal(("twin", outcome.Successor), (state.ActiveRecovery?.Uid, state.LatestPromotion?.Key));
+        Assert.Equal(("twin", outcome.Successor), (state.ActiveRecovery?.Uid, state.Term?.Key));
     }
 
     private static Task<ApiHost> StartAsync() =>

@@ -4,7 +4,7 @@ using Ham4Db.Simulator.Scenarios;
 namespace Ham4Db.Simulator.Commands;
 
 /// <summary>Plays many scenarios on several workers.</summary>
-internal sealed class Campaign(int jobs)
+internal sealed class Campaign(int jobs, Detail detail = Detail.None)
 {
     private readonly Lock _gate = new();
     private bool _isStopped;
@@ -30,7 +30,7 @@ internal sealed class Campaign(int jobs)
             while (!_isStopped && queue.TryDequeue(out var scenario))
             {
                 var usedBefore = player.ProcessorTime;
-                var result = player.Play(scenario);
+                var result = player.Play(scenario, detail);
                 lock (_gate)
                 {
                     ProcessorTime += player.ProcessorTime - usedBefore;

@@ -25,11 +25,20 @@ internal sealed class SimulateCommand : Command
         Description = "Skips the seeds of unprotected clusters.",
     };
     private readonly Option<bool> _first = new("--first") { Description = "Stops at the first violation." };
+    private readonly Option<int[]> _only = new("--only")
+    {
+        Description = "Plays these seeds instead of consecutive ones.",
+        AllowMultipleArgumentsPerToken = true,
+    };
+    private readonly Option<DirectoryInfo> _transcripts = new Option<DirectoryInfo>("--transcripts")
+    {
+        Description = "Writes the verbose transcript of each round with a violation to this directory.",
+    }.AcceptExistingOnly();
 
     public SimulateCommand()
         : base("simulate", "Plays the rounds that consecutive seeds draw. The exit code is 1 after any violation.")
     {
-        Option[] options = [_seed, _rounds, _jobs, _engine, _protected, _first];
+        Option[] options = [_seed, _rounds, _jobs, _engine, _protected, _first, _only, _transcripts];
         Array.ForEach(options, Options.Add);
         SetAction(Run);
     }
@@ -53,13 +62,19 @@ internal sealed class SimulateCommand : Command
     private int Run(ParseResult arguments)
     {
         var engine = arguments.GetValue(_engine);
-        var scenarios = Enumerable
-            .Range(arguments.GetValue(_seed), int.MaxValue - arguments.GetValue(_seed))
+        var seeds = arguments.GetValue(_only) is [_, ..] chosen
+            ? chosen
+            : Enumerable.Range(arguments.GetValue(_seed), int.MaxValue - arguments.GetValue(_seed));
+        var transcripts = arguments.GetValue(_transcripts);
+        var scenarios = seeds
             .Select(ScenarioDrawer.Draw)
             .Where(scenario => engine is null || scenario.Setup.Engine == engine)
             .Where(scenario => !arguments.GetValue(_protected) || scenario.Setup.IsProtected)
             .Take(arguments.GetValue(_rounds));
-        var campaign = new Campaign(arguments.GetValue(_jobs));
+        var campaign = new Campaign(
+            arguments.GetValue(_jobs),
+            transcripts is null ? Detail.None : Detail.EventsAndLogs
+        );
         var results = campaign.Play(scenarios, Report);
 
         var hours = campaign.ProcessorTime.TotalHours;
@@ -78,12 +93,22 @@ internal sealed class SimulateCommand : Command
 
         void Report(RoundResult result)
         {
-            if (result.Violations.Count > 0)
+            if (result.Violations.Count == 0)
             {
-                Console.WriteLine(result);
+                return;
             }
 
-            if (result.Violations.Count > 0 && arguments.GetValue(_first))
+            Console.WriteLine(result);
+            if (transcripts is not null)
+            {
+                var setup = ScenarioDrawer.Draw(result.Seed).Setup;
+                File.WriteAllLines(
+                    Path.Combine(transcripts.FullName, $"{result.Seed}.txt"),
+                    [$"{setup}.", .. result.Transcript]
+                );
+            }
+
+            if (arguments.GetValue(_first))
             {
                 campaign.Stop();
             }

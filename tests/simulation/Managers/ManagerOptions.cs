@@ -28,6 +28,7 @@ internal static class ManagerOptions
             AutoRebuildClusterFilters = setup.RebuildsAutomatically ? ["*"] : [],
             RecoverNonWriteableMaster = setup.ReopensPrimary,
             RecoveryPeriodBlockSeconds = setup.RepeatsFailovers ? 1 : defaults.RecoveryPeriodBlockSeconds,
+            IsRecoveryPeriodBlockSet = setup.RepeatsFailovers,
             DataLossPolicy = setup.RequiresNoLoss ? DataLossPolicy.Require : DataLossPolicy.Prefer,
             HangToleranceMilliseconds = setup.ToleranceSeconds * 1000,
             InstancePollSeconds = setup.PollSeconds,

@@ -51,6 +51,9 @@ internal static class ReconcileRule
             case DifferenceKind.GaveUp:
                 draft.Then(context, StepAction.Start, $"Start replication on {key}.");
                 break;
+            case DifferenceKind.StaleConnection:
+                draft.Then(context, StepAction.Reconnect, $"Reconnect {key} to its source.");
+                break;
             case DifferenceKind.Credentials:
                 draft.Then(context, StepAction.RenewCredentials, $"Give {key} the cluster's replication account.");
                 break;

@@ -12,6 +12,7 @@ sealed class Acknowledgers
     static readonly TimeSpan ProbeRound = TimeSpan.FromSeconds(1);
 
     readonly InstanceSnapshot _primary;
+    readonly DesiredState _desired;
     readonly IReadOnlyList<ClusterMember> _direct;
     readonly ReportedClients _reported;
     readonly ReportedClients _moved;
@@ -19,6 +20,7 @@ sealed class Acknowledgers
     public Acknowledgers(FailoverContext context)
     {
         _primary = context.Old.Snapshot;
+        _desired = context.Topology.Desired;
         _direct = [.. context.Tree.Where(context.IsDirect)];
         _reported = new(_primary, _direct);
         // An earlier attempt may have pointed a replica at a sibling since the primary reported it.
@@ -51,7 +53,9 @@ sealed class Acknowledgers
         [
             .. _direct
                 .Where(member => member.IsLastCheckValid && MayForgetAtRestart && IsWaitedFor(member))
-                .Where(member => member.Snapshot.FindStart() > _primary.SeenAt + ProbeRound)
+                .Where(member =>
+                    member.Snapshot.FindStart() > _primary.SeenAt + ProbeRound || HasRestartedWithoutPrimary(member)
+                )
                 .Select(member => member.Key),
         ];
 
@@ -73,6 +77,10 @@ sealed class Acknowledgers
                 .Where(member => IsWaitedFor(member) && IsListed(member))
                 .Select(member => member.Key),
         ];
+
+    // The desired state is learned only while the primary responds. This sees a restart that the uptime is too coarse for.
+    bool HasRestartedWithoutPrimary(ClusterMember member) =>
+        _desired.Find(member.Key)?.Seen is { } seen && member.Restarts > seen.Restarts;
 
     // The times only add suspects: a replica that ran after the primary's last report may have connected since.
     bool MayHaveAcknowledged(ClusterMember member) =>

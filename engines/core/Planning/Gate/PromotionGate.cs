@@ -135,7 +135,7 @@ public static class PromotionGate
     {
         var replicas = topology
             .DescendantsOf(primary.Key)
-            .Where(m => m is { IsLastCheckValid: true, IsDemoted: false })
+            .Where(m => m is { IsLastCheckValid: true, IsDemoted: false, HasDeparted: false })
             .ToList();
         var areReadOnlyAsARule = replicas.Exists(m => m.Snapshot.IsReadOnly);
         var writer = replicas.Find(m =>

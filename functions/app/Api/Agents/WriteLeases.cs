@@ -1,6 +1,7 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.State.Agents;
@@ -85,12 +86,17 @@ internal sealed class WriteLeases(
 
     private async Task<bool> IsResumingAsync(RecoveryRecord? recovery, CancellationToken cancellationToken)
     {
-        if (recovery is not { IsBeingUndone: true })
+        if (recovery is not ({ IsBeingUndone: true } or { Kind: RecoveryKind.PlannedTakeover }))
         {
             return false;
         }
         var steps = await store.Steps.ListAsync(recovery.Uid, cancellationToken);
-        return steps.Any(step => step.Step == SelfFencingWait.ResumeStep);
+        var begun = steps.Select(step => step.Step).ToHashSet();
+
+        // A switchover stops the writes itself, and its undo needs a running server.
+        return recovery.Kind == RecoveryKind.PlannedTakeover
+            ? !begun.Contains(RecoveryTimeline.Promote) || begun.Contains(RecoveryTimeline.UndoDemotion)
+            : begun.Contains(SelfFencingWait.ResumeStep);
     }
 
     // A primary that nobody would replace gains nothing from fencing itself.

@@ -9,15 +9,20 @@ namespace Ham4Db.Functions.Clusters.Transitions;
 internal static class DemotionTransitions
 {
     /// <summary>Takes back the demotions of a recovery that was abandoned.</summary>
-    public static ClusterState ReturnRole(ClusterState state, string uid) =>
-        state is { ActiveRecovery: null, LastRecovery: { IsAbandoned: true } left }
-        && left.Uid == uid
-        && state.Demoted.Any(d => d.RecoveryUid == uid)
-            ? state with
-            {
-                Demoted = [.. state.Demoted.Where(d => d.RecoveryUid != uid)],
-            }
-            : state;
+    public static ClusterState ReturnRole(ClusterState state, string uid, DateTimeOffset now)
+    {
+        if (
+            state is not { ActiveRecovery: null, LastRecovery: { IsAbandoned: true } left }
+            || left.Uid != uid
+            || state.Demoted.All(d => d.RecoveryUid != uid)
+        )
+        {
+            return state;
+        }
+
+        var returned = state with { Demoted = [.. state.Demoted.Where(d => d.RecoveryUid != uid)], Unsettled = null };
+        return UnfinishedTransitions.Owe(returned, left.Failed, now);
+    }
 
     /// <summary>Forgets one that has rejoined, with its downtime, or notes why it has not.</summary>
     public static ClusterState ReportRejoin(ClusterState state, RejoinReport report)
@@ -52,11 +57,19 @@ internal static class DemotionTransitions
         };
 
     /// <summary>The recovery with the loss that its old primary revealed when it returned.</summary>
-    public static RecoveryRecord CorrectLoss(RecoveryRecord recovery, RejoinReport report)
+    public static RecoveryRecord CorrectLoss(RecoveryRecord recovery, RejoinReport report, bool wasProtected = false)
     {
         if (recovery.Plan is not { } plan || plan.Loss.Correction == report.Lost)
         {
             return recovery;
+        }
+
+        // In a protected cluster every commit waits for a replica, so no client has seen these succeed.
+        if (wasProtected && !report.WroteAlone && recovery.Kind == RecoveryKind.DeadPrimary)
+        {
+            var description =
+                $"No acknowledged commit was lost. {report.Lost} on {report.Key} never got an acknowledgment.";
+            return recovery with { Plan = plan with { Loss = plan.Loss with { Description = description } } };
         }
 
         // A primary that waited for its replicas usually dies with commits that no client has been told of.
@@ -107,7 +120,11 @@ internal static class DemotionTransitions
         return state with
         {
             Epoch = state.Epoch + 1,
-            LatestPromotion = new LatestPromotion(accept.Key, now) { Epoch = state.Epoch + 1 },
+            Term = new Term(accept.Key, now)
+            {
+                Epoch = state.Epoch + 1,
+                IsProtected = state.Term is { IsProtected: true },
+            },
             Demoted = [.. state.Demoted.Where(d => d.Key != accept.Key), .. displaced],
             Downtimes = state
                 .Downtimes.Where(d => d.Key != row || d.Value.Reason != Downtime.LostInRecovery)

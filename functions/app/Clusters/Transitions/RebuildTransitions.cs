@@ -10,7 +10,7 @@ internal static class RebuildTransitions
 
     /// <summary>Whether nobody has been promoted since the rebuild was planned, and no recovery is running.</summary>
     public static bool HasSamePrimary(ClusterState state, RebuildRecord rebuild) =>
-        state.ActiveRecovery is null && (state.LatestPromotion?.Epoch ?? 0) == rebuild.PromotionEpoch;
+        state.ActiveRecovery is null && (state.Term?.Epoch ?? 0) == rebuild.PromotionEpoch;
 
     /// <summary>Reserves the server, unless a recovery or another rebuild came first.</summary>
     public static ClusterState Open(ClusterState state, RebuildRecord rebuild)

@@ -27,6 +27,11 @@ internal static class RecoveryTransitions
         {
             return state;
         }
+
+        if (request.IsResumed)
+        {
+            return Resume(state, request, manager, now);
+        }
         if (
             request.ClusterId != RecoveryRequest.SelfTestClusterId
             && ObserveOnly.Applies(options, request.ClusterName, request.ClusterAlias)
@@ -122,6 +127,7 @@ internal static class RecoveryTransitions
                 RecoveryUid = begin.Uid,
                 At = now,
                 Clock = clock,
+                WasProtected = state.Term is { IsProtected: true } && plan.Loss.Verdict == LossVerdict.None,
                 Successor = plan.Candidate,
                 PromotedAt = plan.Steps.FirstOrDefault(s => s.Kind == PlanStepKind.WaitForApply)?.GtidSet ?? "",
             };
@@ -151,7 +157,10 @@ internal static class RecoveryTransitions
             LastRecovery = closed,
             RecentRecoveries =
             [
-                closed.AsRecent(closed.Status),
+                closed.AsRecent(closed.Status) with
+                {
+                    Pause = RecoveryGate.PauseAfter(state, closed, options),
+                },
                 .. RecoveryGate.Recent(state, BlockPeriod(options), now),
             ],
             FormerAlias =
@@ -160,10 +169,7 @@ internal static class RecoveryTransitions
                 && ClusterAlias.Configured(closed.ClusterName, options) is { Length: > 0 } alias
                     ? alias
                     : state.FormerAlias,
-            LatestPromotion =
-                closed.Kind.ChangesPrimary() && closed.Successor is { } successor
-                    ? new LatestPromotion(successor, now) { Epoch = active.Epoch }
-                    : state.LatestPromotion,
+            Term = TermAfter(state, closed, now),
             Announced = outcome.IsSuccessful
                 ? [.. state.Announced.Where(d => d.Instance != closed.Failed)]
                 : state.Announced,
@@ -201,9 +207,9 @@ internal static class RecoveryTransitions
             Block = null,
         };
 
-    /// <summary>How far a recovery had come under the manager before; null unless it was taken over with a plan.</summary>
+    /// <summary>How far a recovery had come before; null unless it was taken over or resumed with a plan.</summary>
     public static RecoverySoFar? SoFar(ClusterState state, RecoveryRecord active) =>
-        state.Work is { Handovers: > 0 } && active.Plan is { } plan
+        state.Work is { Handovers: > 0 } or { Request.IsResumed: true } && active.Plan is { } plan
             ? new RecoverySoFar(
                 plan,
                 [
@@ -218,6 +224,71 @@ internal static class RecoveryTransitions
     /// <summary>Whether a recovery is active and a manager's: another may have taken it over while that one was thought to be gone.</summary>
     public static bool IsRunBy(ClusterState state, string uid, string manager) =>
         state.ActiveRecovery?.Uid == uid && (state.Work is not { } work || work.Uid != uid || work.IsOf(manager));
+
+    private static ClusterState Resume(
+        ClusterState state,
+        RecoveryRequest request,
+        DecidingManager manager,
+        DateTimeOffset now
+    )
+    {
+        if (
+            state.ActiveRecovery is not null
+            || state.FindUnsettled()?.Recovery is not { } recovery
+            || recovery.Uid != request.Uid
+        )
+        {
+            var reason = $"Recovery {request.Uid} has ended.";
+            return state with
+            {
+                Block = new BlockedRecovery(request.Primary, request.Code, reason, request.Uid, now, Until: null),
+            };
+        }
+
+        return OperationGate.Supersede(state, request.Uid, now) with
+        {
+            Epoch = state.Epoch + 1,
+            ActiveRecovery = recovery with
+            {
+                Epoch = state.Epoch + 1,
+                IsBeingUndone = request.IsUndone,
+                EndedAt = null,
+                Status = RecoveryStatus.Running,
+                Errors = [],
+            },
+            Work = new ManagerWork(request.Uid, manager.Name) { Request = request },
+            RecentRecoveries = [.. state.RecentRecoveries.Where(recent => recent.Uid != request.Uid)],
+            Block = null,
+        };
+    }
+
+    private static Term? TermAfter(ClusterState state, RecoveryRecord closed, DateTimeOffset now)
+    {
+        if (closed.Successor is not { } successor)
+        {
+            return state.Term;
+        }
+
+        var process = closed.Plan?.CandidateStartedAt;
+        if (closed.Kind.ChangesPrimary())
+        {
+            return new Term(successor, now)
+            {
+                Epoch = closed.Epoch,
+                Process = process,
+                IsProtected = state.Term is { IsProtected: true },
+            };
+        }
+
+        return closed.Kind == RecoveryKind.ReadOnlyPrimary && state.Term is { } term && term.Key == successor
+            ? term with
+            {
+                Process = process,
+                IsClosed = false,
+                OwedSince = null,
+            }
+            : state.Term;
+    }
 
     // The new epoch stops the other manager before its next change, should it live after all.
     private static ClusterState TakeOver(

@@ -386,6 +386,9 @@ internal sealed class OptionRules(
             RecoveryPeriodBlockSeconds = minutesCount
                 ? options.RecoveryPeriodBlockMinutes * 60
                 : options.RecoveryPeriodBlockSeconds,
+            IsRecoveryPeriodBlockSet =
+                values.IsSet(nameof(options.RecoveryPeriodBlockSeconds))
+                || values.IsSet(nameof(options.RecoveryPeriodBlockMinutes)),
             ReasonableLockedSemiSyncMasterSeconds =
                 options.ReasonableLockedSemiSyncMasterSeconds == 0
                     ? options.ReasonableReplicationLagSeconds

@@ -4,6 +4,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
@@ -91,7 +92,7 @@ internal sealed class CloneStep(
                 $"{run.Step.Target} is not a copy of {run.Step.Source}: the copy failed, and its error log says why"
             );
         }
-        await session.SetReadOnlyAsync(readOnly: true, cancellationToken);
+        await WriteAccess.RevokeAsync(session, cancellationToken);
         if (
             (await store.States.GetAsync(run.Ticket.ClusterId, cancellationToken)).Demoted.Any(d => d.Matches(snapshot))
         )

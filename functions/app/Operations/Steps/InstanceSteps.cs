@@ -1,6 +1,7 @@
 using System.Globalization;
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Sessions;
 
 namespace Ham4Db.Functions.Operations.Steps;
 
@@ -15,6 +16,7 @@ internal static class InstanceSteps
             run.Session.Binlog.SetGtidPositioningAsync(enabled: false, stop)
         ),
         new InstanceStep(StepAction.Delay, (run, stop) => run.Session.SetDelayAsync(Number(run), stop)),
+        new InstanceStep(StepAction.Reconnect, (run, stop) => run.Session.ReconnectReceiverAsync(stop)),
         new InstanceStep(StepAction.FlushLogs, (run, stop) => run.Session.Binlog.FlushBinaryLogsAsync(stop)),
         new InstanceStep(StepAction.PurgeLogs, (run, stop) =>
             run.Session.Binlog.PurgeBinaryLogsAsync(run.Step.Value, stop)
@@ -30,8 +32,7 @@ internal static class InstanceSteps
         new InstanceStep(StepAction.StandbyNames, (run, stop) =>
             run.Session.SetStandbyNamesAsync(run.Step.Value, stop)
         ),
-        new InstanceStep(StepAction.ReadOnly, (run, stop) => run.Session.SetReadOnlyAsync(readOnly: true, stop)),
-        new InstanceStep(StepAction.Writable, (run, stop) => run.Session.SetReadOnlyAsync(readOnly: false, stop)),
+        new InstanceStep(StepAction.ReadOnly, (run, stop) => WriteAccess.RevokeAsync(run.Session, stop)),
         new InstanceStep(StepAction.EndClients, (run, stop) => run.Session.KillClientConnectionsAsync(stop)),
         new InstanceStep(StepAction.ShutOutClients, (run, stop) =>
             run.Session.Binlog.SetClientsShutOutAsync(shutOut: true, stop)

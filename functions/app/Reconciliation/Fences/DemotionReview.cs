@@ -105,7 +105,7 @@ public sealed class DemotionReview(
 
     private static DemotionVerdict Judge(ClusterTopology topology, ClusterState state, DemotedInstance demoted)
     {
-        var successor = demoted.Successor ?? state.LatestPromotion?.Key;
+        var successor = demoted.Successor ?? state.Term?.Key;
         return ActingPrimary.Judge(topology, demoted.Key, successor, demoted.Moved);
     }
 

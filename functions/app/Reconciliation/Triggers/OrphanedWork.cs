@@ -81,36 +81,39 @@ public sealed class OrphanedWork(
         await cluster.SignalAsync(client, ClusterOperations.AbandonRecovery, active.Uid, cancellationToken);
     }
 
-    // What was left open had decided on another primary, and may have made one or not. A demoted one is not recovered, so that the cluster would stay without any.
+    /// <summary>Whether the primary that an abandoned recovery demoted provably has no successor.</summary>
+    internal static bool MayReturnRole(ClusterState state, ClusterTopology topology)
+    {
+        if (
+            state is not { ActiveRecovery: null, LastRecovery: { IsAbandoned: true, EndedAt: { } end } left }
+            || topology.Primary is not { IsDemoted: true } primary
+        )
+        {
+            return false;
+        }
+
+        var demoted = state.Demoted.Where(d => d.RecoveryUid == left.Uid).Select(d => d.Key).ToList();
+        return demoted.Contains(primary.Key)
+            && topology
+                .Members.Values.Where(m => m.Key != primary.Key)
+                .All(m =>
+                    m.IsLastCheckValid
+                        ? m.Snapshot.IsReadOnly && m.LastChecked > end
+                        : m.Key != left.Plan?.Candidate && !demoted.Contains(m.Key)
+                );
+    }
+
+    // A demoted primary is not recovered, so the cluster would stay without any.
     private async Task ReturnRoleAsync(
         ClusterTopology topology,
         DurableTaskClient client,
         CancellationToken cancellationToken
     )
     {
-        if (
-            cluster.State is not { ActiveRecovery: null, LastRecovery: { IsAbandoned: true, EndedAt: { } end } left }
-            || topology.Primary is not { IsDemoted: true } primary
-        )
+        var uid = cluster.State.LastRecovery?.Uid;
+        if (MayReturnRole(cluster.State, topology) && starts.May("return:" + uid))
         {
-            return;
+            await cluster.SignalAsync(client, ClusterOperations.ReturnRole, uid!, cancellationToken);
         }
-        var demoted = cluster.State.Demoted.Where(d => d.RecoveryUid == left.Uid).Select(d => d.Key).ToList();
-        if (!demoted.Contains(primary.Key))
-        {
-            return;
-        }
-        var nobodyHasIt = topology
-            .Members.Values.Where(m => m.Key != primary.Key)
-            .All(m =>
-                m.IsLastCheckValid
-                    ? m.Snapshot.IsReadOnly && m.LastChecked > end
-                    : m.Key != left.Plan?.Candidate && !demoted.Contains(m.Key)
-            );
-        if (!nobodyHasIt || !starts.May("return:" + left.Uid))
-        {
-            return;
-        }
-        await cluster.SignalAsync(client, ClusterOperations.ReturnRole, left.Uid, cancellationToken);
     }
 }

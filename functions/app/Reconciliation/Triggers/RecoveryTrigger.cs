@@ -87,13 +87,21 @@ public sealed class RecoveryTrigger(
             demoted.Key == finding.Instance && !(demoted.ReturnedStale && finding.Code == AnalysisCode.OutdatedPrimary)
         );
 
-    // openGauss restarts whoever hands a role over. A recovery of that would take the epoch from the work that causes it; a primary that dies during an operation still counts.
-    internal static bool IsOwnDoing(Finding finding, ClusterTopology topology, ClusterState state) =>
-        topology.Members.GetValueOrDefault(finding.Instance)?.Snapshot is { Condition: not null } snapshot
-        && (
-            state.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }
-            || (state.ActiveOperation is not null && snapshot.IsReplica)
-        );
+    // A switchover shuts a PostgreSQL primary down, and openGauss restarts whoever hands a role over. A recovery of
+    // that would take the epoch from the work that causes it; a primary that dies during an operation still counts.
+    internal static bool IsOwnDoing(Finding finding, ClusterTopology topology, ClusterState state)
+    {
+        if (state.ActiveRecovery?.Plan is { Switchover.ShutsDown: true } plan && plan.OldPrimary == finding.Instance)
+        {
+            return true;
+        }
+
+        return topology.Members.GetValueOrDefault(finding.Instance)?.Snapshot is { Condition: not null } snapshot
+            && (
+                state.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }
+                || (state.ActiveOperation is not null && snapshot.IsReplica)
+            );
+    }
 
     /// <summary>Records, once for each finding, the recovery that would start if the cluster were not only observed.</summary>
     private async Task RecordAsync(ClusterRecord record, ClusterTopology topology, CancellationToken cancellationToken)
@@ -175,6 +183,18 @@ public sealed class RecoveryTrigger(
         if (request is { Kind: RecoveryKind.DeadPrimary, ReplacesLiving: false, Outage: null })
         {
             return new PlanBlocker(BlockerCode.WithinTolerance, $"{request.Primary} still responds to pings.");
+        }
+
+        // A hopeless attempt would take the epoch from the rejoin or the repair that brings an acknowledger back.
+        if (request.Kind == RecoveryKind.SemiSyncReplicas && cluster.State.Term is { IsProtected: true })
+        {
+            var plan = RecoveryPlanner.PlanRepair(
+                request.Kind,
+                topology,
+                request.Primary,
+                Policies.ForRecovery(options, topology)
+            );
+            return plan.Blockers is [var blocker, ..] ? blocker : gate.Refuse(request, topology);
         }
 
         var isUnexamined = cluster.Instances.GetValueOrDefault(request.Primary) is { Unjudged: not null };

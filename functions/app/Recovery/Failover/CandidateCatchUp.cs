@@ -1,5 +1,6 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Sessions;
@@ -98,7 +99,7 @@ public sealed class CandidateCatchUp(
         }
 
         await candidate.ChangeAsync(
-            "wait-for-apply",
+            RecoveryTimeline.WaitForApply,
             $"Wait until {candidate.Key} has applied everything that it received.",
             async session =>
             {

@@ -26,7 +26,11 @@ internal sealed class FailoverFlow(RecoveryRun run, RecoveryStepInput input, Rec
         var step = _input with { Plan = soFar.Plan };
         if (soFar.IsBeingUndone)
         {
-            _outcome = _outcome.With("The failover was aborted, and its manager stopped while undoing it.");
+            _outcome = _outcome.With(
+                _input.Request.IsResumed
+                    ? "The failover was interrupted, and promoted no replica."
+                    : "The failover was aborted, and its manager stopped while undoing it."
+            );
             return await UndoAsync(step);
         }
 
@@ -95,18 +99,13 @@ internal sealed class FailoverFlow(RecoveryRun run, RecoveryStepInput input, Rec
         var (result, report) = await run.StepAsync<UndoResult>(DurableNames.UndoFailover, step);
         var undone = report ?? new UndoResult(MayHaveSuccessor: true, [result.Reason]);
 
-        // Candidates that have lost their source rejoin like former primaries.
-        if (undone.Stranded.Count > 0 && step.Plan is { } plan)
-        {
-            var prepared = _prepared ?? new PreparedRecovery(plan, OldPrimaryServerId: "", Problem: "");
-            await run.DemoteAsync(step, prepared with { Stranded = undone.Stranded });
-        }
-
         return _outcome with
         {
             Errors = [.. _outcome.Errors, .. undone.Problems],
             StaysDemoted = undone.MayHaveSuccessor || _prepared?.SucceededBy is not null,
             ReturnedStale = undone.ReturnedStale,
+            IsInDoubt = undone is { MayHaveSuccessor: true, ReturnedStale: false } && _prepared?.SucceededBy is null,
+            Stranded = undone.Stranded,
         };
     }
 }

@@ -84,7 +84,7 @@ public sealed class PromoteCandidate(
         var candidate = input.Plan!.Candidate!.Value;
         var begun = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, cancellationToken);
         var outcome = begun.Contains(candidate)
-            ? await promotions.ResolveAsync(input.Ticket, candidate, cancellationToken)
+            ? await promotions.ResolveAsync(input, candidate, cancellationToken)
             : StepOutcome.NotDone;
         var isHarmless = outcome == StepOutcome.NotDone || await promotions.IsDownAsync(candidate, cancellationToken);
         var result = isHarmless
@@ -144,7 +144,7 @@ public sealed class PromoteCandidate(
                 session =>
                     promotions.CompleteAsync(
                         session.Key,
-                        PromotionSequence.RunAsync(session, plan, claim, cancellationToken),
+                        PromotionSequence.RunAsync(candidate, plan, claim, cancellationToken),
                         cancellationToken
                     ),
                 cancellationToken
@@ -251,6 +251,21 @@ public sealed class PromoteCandidate(
         if (ForeignPromotion.Find(topology, plan, input.Request.Replicas, own) is { } succession)
         {
             throw new RecoverySupersededException($"{succession.Reason} {plan.Candidate} was not promoted.");
+        }
+
+        // A replica that restarts reconnects to the old primary, and may have acknowledged commits since the plan.
+        if (
+            wasBegun
+            && topology.Members.GetValueOrDefault(plan.Candidate!.Value) is { IsLastCheckValid: true } candidate
+            && topology
+                .ReplicasOf(plan.OldPrimary)
+                .FirstOrDefault(r => InterruptedPromotion.HasReceivedMore(r, candidate))
+                is { } ahead
+        )
+        {
+            throw new RecoverySupersededException(
+                $"{ahead.Key} has received more from {plan.OldPrimary} than {candidate.Key}, which was not promoted."
+            );
         }
     }
 

@@ -1,6 +1,8 @@
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
@@ -41,17 +43,55 @@ public sealed class PromotionOutcomes(
         }
     }
 
+    /// <summary>What a recovery's timeline and a look at the cluster show about its promotions.</summary>
+    public static InterruptedPromotion Describe(
+        ClusterState state,
+        ClusterTopology topology,
+        RecoveryPlan plan,
+        IReadOnlyList<RecoveryStepRecord> steps
+    )
+    {
+        var promoted = steps.Where(step => step.Step == RecoveryTimeline.Promote).Select(step => step.Target);
+        return new InterruptedPromotion(topology, plan, [.. promoted.OfType<InstanceKey>()])
+        {
+            HasMovedReplicas = steps.Any(step =>
+                step.Step
+                    is RecoveryTimeline.Repoint
+                        or RecoveryTimeline.RejoinReplica
+                        or RecoveryTimeline.RejoinOldPrimary
+            ),
+            IsProtected = state.Term is { IsProtected: true },
+        };
+    }
+
+    /// <summary>The candidates that provably acknowledged no commit, whatever became of their promotions.</summary>
+    public async Task<IReadOnlyList<InstanceKey>> FindStarvedAsync(
+        FencingToken ticket,
+        ClusterTopology topology,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
+        if (state.ActiveRecovery?.Plan is not { } plan)
+        {
+            return [];
+        }
+
+        var interrupted = Describe(state, topology, plan, await store.Steps.ListAsync(ticket.Uid, cancellationToken));
+        return [.. interrupted.Promoted.Distinct().Where(interrupted.IsStarved)];
+    }
+
     /// <summary>The outcome of the promotion of one candidate.</summary>
     public async Task<StepOutcome> ResolveAsync(
-        FencingToken ticket,
+        RecoveryStepInput input,
         InstanceKey candidate,
         CancellationToken cancellationToken
     )
     {
-        var steps = await store.Steps.ListAsync(ticket.Uid, cancellationToken);
+        var steps = await store.Steps.ListAsync(input.Ticket.Uid, cancellationToken);
         var attempts = steps.FindAll(s => s.Step == RecoveryTimeline.Promote && s.Target == candidate);
         var answer = await engines.For(candidate).PingAsync(candidate, Evidence.Patient, cancellationToken);
-        if (answer.IsWritable == true)
+        if (answer.IsWritable == true || attempts.Exists(step => step is { EndedAt: not null, Error: "" }))
         {
             return StepOutcome.Done;
         }
@@ -61,13 +101,9 @@ public sealed class PromotionOutcomes(
             return StepOutcome.NotDone;
         }
 
-        // PostgreSQL and openGauss go on with a promotion after the session that requested it has ended.
-        if (answer.IsWritable is null || candidate.Engine != DatabaseEngine.MySql)
-        {
-            return StepOutcome.Unknown;
-        }
-
-        return await ResolveUnderLockAsync(ticket, candidate, cancellationToken);
+        return answer.IsWritable is null
+            ? StepOutcome.Unknown
+            : await ResolveUnderLockAsync(input, candidate, cancellationToken);
     }
 
     /// <summary>Whether a candidate's process is gone, so that it accepts no writes whatever became of its promotion.</summary>
@@ -92,21 +128,36 @@ public sealed class PromotionOutcomes(
         }
     }
 
+    // MySQL and MariaDB accept writes last, but one that has restarted since may have accepted some before.
+    // PostgreSQL and openGauss go on with a promotion after the session that requested it has ended.
+    private static bool IsRuledOut(InstanceSnapshot candidate, RecoveryPlan? plan)
+    {
+        var isSameProcess =
+            plan?.Candidate == candidate.Key && (plan.CandidateStartedAt ?? candidate.StartedAt) == candidate.StartedAt;
+        return !InterruptedPromotion.MayHaveTakenEffect(candidate)
+            || (candidate.Key.Engine == DatabaseEngine.MySql && isSameProcess);
+    }
+
     private static bool WasRefused(RecoveryStepRecord step) =>
         step is { MayHaveHappened: false, Error: not ("" or RecoveryStepRecord.Interrupted) };
 
     // The promoting session held the cluster's lock. Whoever holds it now knows that no statement of that session is left.
     private async Task<StepOutcome> ResolveUnderLockAsync(
-        FencingToken ticket,
+        RecoveryStepInput input,
         InstanceKey candidate,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            await using var locked = await sessions.OpenAsync(ticket, candidate, cancellationToken);
+            await using var locked = await sessions.OpenAsync(input.Ticket, candidate, cancellationToken);
             var snapshot = await locked.Session.ProbeAsync(cancellationToken);
-            return snapshot.IsReadOnly ? StepOutcome.NotDone : StepOutcome.Done;
+            if (!snapshot.IsReadOnly)
+            {
+                return StepOutcome.Done;
+            }
+
+            return IsRuledOut(snapshot, input.Plan) ? StepOutcome.NotDone : StepOutcome.Unknown;
         }
         catch (Exception exception)
             when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException

@@ -25,6 +25,9 @@ public sealed record PromotionResult(string Error, bool MayTryAnother, bool MayB
     /// <summary>PostgreSQL: the successor had replayed the commit of no transaction from this ID on; null if unknown.</summary>
     public long? PromotedAtXid { get; init; }
 
+    /// <summary>The switchover was undone, and its candidate no longer has a source.</summary>
+    public bool IsStranded { get; init; }
+
     /// <summary>The report of a promotion that is not known to be done. No other candidate may follow an unknown one.</summary>
     public static PromotionResult Of(StepResult result, bool mayTryAnother = false)
     {

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Sessions;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 
@@ -10,12 +11,14 @@ public static class PromotionSequence
     /// <summary>Forgets the source, takes over the source side of semi-synchronous replication, and only then accepts writes.</summary>
     /// <exception cref="InstanceOperationException">The server refuses, or the claim was lost.</exception>
     public static async Task RunAsync(
-        IInstanceSession session,
+        FencedSession candidate,
         RecoveryPlan plan,
         PrimaryClaim claim,
         CancellationToken cancellationToken
     )
     {
+        var session = candidate.Session;
+
         // Should this process stand still from here on, the server ends the session before anybody else can have the locks of the claim: what is yet to be said is not heard any more.
         await session.LimitSilenceAsync(FailoverTimeouts.PromotionSessionIdle, cancellationToken);
         try
@@ -34,12 +37,8 @@ public static class PromotionSequence
             }
 
             await session.RetainLogForAsync(plan.OldPrimary, cancellationToken);
-            await PlannedDurability.ApplyAsync(session, plan, cancellationToken);
-
-            // Last: should this process die now, whoever comes next finds a candidate without a source.
-            await session.ResetReplicationAsync(cancellationToken);
-            await claim.EnsureAsync(cancellationToken);
-            await session.SetReadOnlyAsync(readOnly: false, cancellationToken);
+            var grant = new WriteGrant(CommitSettings.Of(plan), claim.EnsureAsync) { ResetsReplication = true };
+            await WriteAccess.GrantAsync(candidate, grant, cancellationToken);
         }
         finally
         {

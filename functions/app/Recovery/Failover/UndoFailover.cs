@@ -77,7 +77,18 @@ public sealed class UndoFailover(
         await using var _ = held;
         var topology = await reader.ProbeAsync(input.Ticket.ClusterId, Evidence.Patient, dead: null, cancellationToken);
         List<string> problems = [];
-        var mayHaveSuccessor = await MayHaveSuccessorAsync(input.Ticket, topology, old, promoted, cancellationToken);
+        var isOldIntact =
+            topology.Members.GetValueOrDefault(old) is { IsLastCheckValid: true } returned
+            && !IsStale(input, topology, returned);
+        var starved = isOldIntact ? await promotions.FindStarvedAsync(input.Ticket, topology, cancellationToken) : [];
+        var isInDoubt = await IsPromotionInDoubtAsync(
+            input,
+            topology,
+            [.. promoted.Except(starved)],
+            isOldIntact,
+            cancellationToken
+        );
+        var mayHaveSuccessor = isInDoubt || await HasOtherWriterAsync(topology, old, cancellationToken);
         if (!mayHaveSuccessor && fenced.Contains(old))
         {
             await fence.WithdrawAsync(old, cancellationToken);
@@ -101,9 +112,7 @@ public sealed class UndoFailover(
         {
             problems.Add($"The cluster has no writable instance: {old} cannot be reached and no other was promoted.");
         }
-        else if (
-            !input.Request.ReplacesLiving && OlderState.HasLostTransactions(topology, primary, input.Request.Process)
-        )
+        else if (IsStale(input, topology, primary))
         {
             // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.
             var problem =
@@ -114,7 +123,7 @@ public sealed class UndoFailover(
         {
             problems.AddRange(
                 fenced.Contains(old)
-                    ? await MakeWritableAsync(input, held, whyNot, cancellationToken)
+                    ? await MakeWritableAsync(input, held, claim, whyNot, cancellationToken)
                     : [$"{old} is read-only, but this recovery did not cause that."]
             );
         }
@@ -124,57 +133,65 @@ public sealed class UndoFailover(
             problems.AddRange(await RestartFence.UndoAsync(engines, input.Ticket, old, cancellationToken));
         }
 
+        // The replicas stay cut off, or they could acknowledge commits of the old primary that its successor lacks.
+        if (isInDoubt)
+        {
+            return new UndoResult(MayHaveSuccessor: true, problems);
+        }
+
         // A replica whose probe merely timed out is tried too, because nothing else would ever start it again.
         var replicas = stopped.Where(key =>
             topology.Members.TryGetValue(key, out var m) && m is { RefusesConnections: false, Snapshot.IsReplica: true }
         );
         problems.AddRange(await restarter.RestartAsync(input.Ticket, replicas, cancellationToken));
-        List<InstanceKey> stranded =
-        [
-            .. promoted.Where(key =>
-                topology.Members.TryGetValue(key, out var m)
-                && m is { IsLastCheckValid: true, Snapshot: { IsReplica: false, IsReadOnly: true } }
-            ),
-        ];
-        if (
-            topology.Members.Values.Any(m =>
-                m.Key != old && m is { IsLastCheckValid: true, Snapshot: { IsReplica: false, IsReadOnly: false } }
-            )
-        )
+        // A starved candidate may come back writable, so it is fenced and rejoined like a former primary.
+        var silent = starved.Where(key => !topology.Members[key].IsLastCheckValid);
+        return new UndoResult(mayHaveSuccessor, problems)
         {
-            return new UndoResult(mayHaveSuccessor, problems) { Stranded = stranded };
-        }
-        problems.AddRange(
-            stranded.Select(key =>
-                $"{key} was about to be promoted and no longer has a source: point it at the primary."
-            )
-        );
-        return new UndoResult(mayHaveSuccessor, problems);
+            Stranded = [.. promoted.Where(key => IsStranded(topology, key)), .. silent],
+        };
     }
 
-    private async Task<bool> MayHaveSuccessorAsync(
-        FencingToken ticket,
+    private static bool IsStale(RecoveryStepInput input, ClusterTopology topology, ClusterMember old) =>
+        !input.Request.ReplacesLiving && OlderState.HasLostTransactions(topology, old, input.Request.Process);
+
+    private static bool IsStranded(ClusterTopology topology, InstanceKey candidate) =>
+        topology.Members.GetValueOrDefault(candidate)
+            is { IsLastCheckValid: true, Snapshot: { IsReplica: false, IsReadOnly: true } };
+
+    private async Task<bool> IsPromotionInDoubtAsync(
+        RecoveryStepInput input,
         ClusterTopology topology,
-        InstanceKey old,
-        IReadOnlySet<InstanceKey> promoted,
+        IReadOnlyList<InstanceKey> promoted,
+        bool isOldIntact,
         CancellationToken cancellationToken
     )
     {
-        var others = topology.Members.Values.Where(m => m.Key != old).ToList();
-        if (others.Exists(m => m is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }))
+        // No later failover would consider a candidate without a source, which may hold the only copy of a commit.
+
+        var hasOtherWriter = topology.Members.Values.Any(m =>
+            m is { IsLastCheckValid: true, HasDeparted: false, Snapshot: { IsReplica: false, IsReadOnly: false } }
+        );
+        if (!isOldIntact && !hasOtherWriter && promoted.Any(key => IsStranded(topology, key)))
         {
             return true;
         }
 
         var outcomes = await Task.WhenAll(
-            promoted.Select(key => promotions.ResolveAsync(ticket, key, cancellationToken))
+            promoted.Select(key => promotions.ResolveAsync(input, key, cancellationToken))
         );
-        if (outcomes.Any(outcome => outcome != StepOutcome.NotDone))
-        {
-            return true;
-        }
+        return outcomes.Any(outcome => outcome != StepOutcome.NotDone);
+    }
 
-        return await IsAnyWritableAsync(others.Where(m => !m.IsLastCheckValid), cancellationToken);
+    private async Task<bool> HasOtherWriterAsync(
+        ClusterTopology topology,
+        InstanceKey old,
+        CancellationToken cancellationToken
+    )
+    {
+        var others = topology.Members.Values.Where(m => m.Key != old && !m.HasDeparted).ToList();
+        return others.Exists(m => m is { IsLastCheckValid: true, Snapshot.IsReadOnly: false })
+            || await IsAnyWritableAsync(others.Where(m => !m.IsLastCheckValid), cancellationToken);
     }
 
     // Somebody else may have made one the primary a moment ago: a full probe waits behind its first commits, and the short question does not.
@@ -209,6 +226,7 @@ public sealed class UndoFailover(
     private async Task<IReadOnlyList<string>> MakeWritableAsync(
         RecoveryStepInput input,
         FencedSession? old,
+        PrimaryClaim claim,
         string whyNot,
         CancellationToken cancellationToken
     )
@@ -221,17 +239,12 @@ public sealed class UndoFailover(
         try
         {
             await old.ChangeAsync(
-                "unfence-old-primary",
+                RecoveryTimeline.Unfence,
                 $"No replica was promoted and {key} is up: make it writable again.",
-                async session =>
+                async _ =>
                 {
-                    // A restart may have switched it off.
-                    if (input.Plan is { } plan && key.Engine == DatabaseEngine.MySql)
-                    {
-                        await PlannedDurability.ApplyAsync(session, plan, cancellationToken);
-                    }
-
-                    await session.SetReadOnlyAsync(readOnly: false, cancellationToken);
+                    var commits = await old.ReadReopeningAsync(cancellationToken);
+                    await WriteAccess.GrantAsync(old, new WriteGrant(commits, claim.EnsureAsync), cancellationToken);
                 },
                 cancellationToken
             );

@@ -5,7 +5,7 @@ namespace Ham4Db.Functions.Recovery.Failover;
 /// <param name="Problems">What could not be undone, a sentence each.</param>
 public sealed record UndoResult(bool MayHaveSuccessor, IReadOnlyList<string> Problems)
 {
-    /// <summary>Candidates that have lost their source and not become primaries, while somebody else has: they are to follow that one.</summary>
+    /// <summary>Candidates that have lost their source and were not promoted.</summary>
     public IReadOnlyList<InstanceKey> Stranded { get; init; } = [];
 
     /// <summary>No replica was promoted, but the old primary has returned with stale data.</summary>

@@ -70,8 +70,14 @@ public sealed class SelfFencingWait(
             request.Outage is { } outage
             && topology.Members.TryGetValue(key, out var primary)
             && PromotionGate.NeedsReplicasToCommit(primary, outage);
+        // MySQL and MariaDB start a stopped receiver again when they restart, so a protected cluster does not rely on it.
+        var term = (await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken)).Term;
+        var staysStopped = key.Engine != DatabaseEngine.MySql || term is not { IsProtected: true };
         var isStarved =
-            needsReplicas && areReceiversStopped && topology.ReplicasOf(key).All(replica => replica.IsLastCheckValid);
+            needsReplicas
+            && areReceiversStopped
+            && staysStopped
+            && topology.ReplicasOf(key).All(replica => replica.IsLastCheckValid);
         if (wait > TimeSpan.Zero && (!isStarved || options.PromoteUnreachedAfterSeconds > 0))
         {
             var hasReturned = false;

@@ -86,7 +86,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
     /// <exception cref="InstanceOperationException">It is not read-only.</exception>
     public async Task<IReadOnlyList<string>> CloseAsync(IInstanceSession session, CancellationToken cancellationToken)
     {
-        var switching = session.SetReadOnlyAsync(readOnly: true, cancellationToken);
+        var switching = WriteAccess.RevokeAsync(session, cancellationToken);
         if (await Task.WhenAny(switching, Task.Delay(HoldUp, time, cancellationToken)) != switching)
         {
             await EndHoldersAsync(session.Key, cancellationToken);

@@ -131,7 +131,9 @@ public sealed class RejoinByRebuild(
                             $"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never received them. Inspect them, or discard them with 'ham4db rejoin --discard'."
                         ) with
                         {
-                            WroteAlone = !own.AreBeforeRestart && !ClusterTopology.CommitsWait(old),
+                            // A fenced server's settings no longer show that its commits waited.
+                            WroteAlone =
+                                !own.AreBeforeRestart && !ClusterTopology.CommitsWait(old) && !demotion.WasProtected,
                             Lost = own.Commits is { } commits
                                 ? $"{commits} transaction{(commits == 1 ? "" : "s")}"
                                 : "",
@@ -159,7 +161,7 @@ public sealed class RejoinByRebuild(
             await EnsureInChargeAsync(ticket, cancellationToken);
             await timeline.StepAsync(
                 ticket,
-                "rejoin-old-primary",
+                RecoveryTimeline.RejoinOldPrimary,
                 key,
                 $"Make {key} a standby of {successor.Key}, with a rewind if necessary.",
                 async () =>
@@ -168,7 +170,7 @@ public sealed class RejoinByRebuild(
                         var warning in await setBack.FollowAsync(key, successor.Key, order, limit, cancellationToken)
                     )
                     {
-                        await timeline.RecordAsync(ticket, "rejoin-old-primary", key, warning, error: "");
+                        await timeline.RecordAsync(ticket, RecoveryTimeline.RejoinOldPrimary, key, warning, error: "");
                     }
                 },
                 cancellationToken

@@ -8,6 +8,7 @@ using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
@@ -110,7 +111,7 @@ public sealed class RejoinOldPrimary(
             {
                 throw new InstanceOperationException(stale);
             }
-            await old.SetReadOnlyAsync(readOnly: true, cancellationToken);
+            await WriteAccess.RevokeAsync(old, cancellationToken);
             await WriteFence.SwitchEventsAsync(old, enabled: false, cancellationToken);
             var isFetching = await WasFetchingAsync(ticket, old, cancellationToken);
             if (demotion is { FilteredBy: { } filtered, ApprovalUid: "" })
@@ -212,7 +213,7 @@ public sealed class RejoinOldPrimary(
             }
             await timeline.StepAsync(
                 ticket,
-                "rejoin-old-primary",
+                RecoveryTimeline.RejoinOldPrimary,
                 key,
                 $"Point {key} at {primary}.",
                 () =>
@@ -496,7 +497,7 @@ public sealed class RejoinOldPrimary(
 
         await timeline.StepAsync(
             ticket,
-            "rejoin-old-primary",
+            RecoveryTimeline.RejoinOldPrimary,
             old.Key,
             $"Point {old.Key} at {theirs.Key}, at {position}.",
             () =>

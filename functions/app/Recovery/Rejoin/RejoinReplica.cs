@@ -109,7 +109,7 @@ public sealed class RejoinReplica(
             }
             await timeline.StepAsync(
                 ticket,
-                "rejoin-replica",
+                RecoveryTimeline.RejoinReplica,
                 key,
                 $"{key} was unreachable when {primary} was promoted: point it there.",
                 () => MoveAsync(ticket, replica, status, primary, cancellationToken),

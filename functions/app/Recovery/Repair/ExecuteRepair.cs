@@ -1,9 +1,11 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Repair;
@@ -53,7 +55,7 @@ public sealed class ExecuteRepair(
                                     $"{step.Target} stays where it is, because its new source {source} is not ready.",
                                     IsLost: true
                                 )
-                                : await RunAsync(input, step, context.CancellationToken)
+                                : await RunAsync(input, step, claim, context.CancellationToken)
                         )
                     )
                 )
@@ -74,7 +76,12 @@ public sealed class ExecuteRepair(
         static bool IsDone((PlanStep Step, MoveResult Result) done) => done.Result.Problem.Length == 0;
     }
 
-    private async Task<MoveResult> RunAsync(RecoveryStepInput input, PlanStep step, CancellationToken cancellationToken)
+    private async Task<MoveResult> RunAsync(
+        RecoveryStepInput input,
+        PlanStep step,
+        PrimaryClaim? claim,
+        CancellationToken cancellationToken
+    )
     {
         if (step.Kind == PlanStepKind.Repoint)
         {
@@ -109,7 +116,14 @@ public sealed class ExecuteRepair(
             await instance.ChangeAsync(
                 NameOf(step.Kind),
                 step.Description,
-                session => ChangeAsync(session, input.Plan!, step, cancellationToken),
+                session =>
+                    step.Kind == PlanStepKind.MakeWritable
+                        ? WriteAccess.GrantAsync(
+                            instance,
+                            new WriteGrant(CommitSettings.Of(input.Plan!), claim!.EnsureAsync),
+                            cancellationToken
+                        )
+                        : ChangeAsync(session, step, cancellationToken),
                 cancellationToken
             );
             return MoveResult.Moved;
@@ -122,12 +136,7 @@ public sealed class ExecuteRepair(
         }
     }
 
-    private async Task ChangeAsync(
-        IInstanceSession session,
-        RecoveryPlan plan,
-        PlanStep step,
-        CancellationToken cancellationToken
-    )
+    private async Task ChangeAsync(IInstanceSession session, PlanStep step, CancellationToken cancellationToken)
     {
         switch (step.Kind)
         {
@@ -151,10 +160,7 @@ public sealed class ExecuteRepair(
                 );
                 await session.ReconnectReceiverAsync(cancellationToken);
                 break;
-            case PlanStepKind.MakeWritable:
-                await PlannedDurability.ApplyAsync(session, plan, cancellationToken);
-                await session.SetReadOnlyAsync(readOnly: false, cancellationToken);
-                break;
+
             default:
                 throw new NotSupportedException($"A step {step.Kind} belongs to a change of the primary.");
         }
@@ -193,7 +199,7 @@ public sealed class ExecuteRepair(
     private static string NameOf(PlanStepKind kind) =>
         kind switch
         {
-            PlanStepKind.WaitForApply => "wait-for-apply",
+            PlanStepKind.WaitForApply => RecoveryTimeline.WaitForApply,
             PlanStepKind.DisableSemiSyncSource => "disable-semi-sync-source",
             PlanStepKind.EnableSemiSyncReplica => "enable-semi-sync-replica",
             PlanStepKind.DisableSemiSyncReplica => "disable-semi-sync-replica",

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.History;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.State.Recovery;
 
@@ -25,7 +26,7 @@ public sealed class ReplicationRestarter(FencedSessionFactory guard)
         {
             await using var replica = await guard.OpenAsync(ticket, key, cancellationToken);
             await replica.ChangeAsync(
-                "restart-replication",
+                RecoveryTimeline.Restart,
                 $"Start replication on {key} again, because the recovery was aborted.",
                 session => session.StartReplicationAsync(cancellationToken),
                 cancellationToken

@@ -85,6 +85,9 @@ internal sealed class SiblingMoves
                 .WaitAsync(deadline)
             : Task.CompletedTask;
 
+    /// <summary>The promotion has begun, and cannot be undone without asking the candidate.</summary>
+    public bool IsPromoting => _promoting.Task is { IsCompleted: true, Result: true };
+
     /// <summary>Lets all others move: the candidate has everything.</summary>
     public void MoveRest() => _promoting.SetResult(true);
 

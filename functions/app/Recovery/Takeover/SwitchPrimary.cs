@@ -10,6 +10,7 @@ using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Recovery.Takeover;
 
@@ -83,7 +84,7 @@ public sealed class SwitchPrimary(
     {
         var steps = await store.Steps.ListAsync(input.Ticket.Uid, cancellationToken);
         var begun = steps.Select(step => step.Step).ToHashSet();
-        if (begun.Contains(SwitchoverUndo.Step))
+        if (begun.Contains(RecoveryTimeline.UndoDemotion))
         {
             throw new InstanceOperationException("The manager stopped while it was undoing the switchover.");
         }
@@ -97,6 +98,11 @@ public sealed class SwitchPrimary(
             await AnnounceAsync(input, candidate, cancellationToken);
             await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);
             return PromotionResult.Promoted;
+        }
+
+        if (input.Request.IsUndone)
+        {
+            throw new InstanceOperationException("The switchover was interrupted before its candidate was promoted.");
         }
 
         await claim.TakenAsync();
@@ -117,9 +123,10 @@ public sealed class SwitchPrimary(
                 throw new RecoverySupersededException($"{foreign.Reason} {candidate.Key} was not promoted.");
             }
 
-            if (isPromoting)
+            // While the candidate has its source, an earlier run may have reopened the old primary without a record.
+            if (isPromoting && await HasLeftSourceAsync(candidate, cancellationToken))
             {
-                await PromoteAsync(switchover, cancellationToken);
+                await PromoteAsync(switchover, cancellationToken, cancellationToken);
             }
             else
             {
@@ -189,21 +196,24 @@ public sealed class SwitchPrimary(
 
         await switchover.Claim.EnsureAsync(cancellationToken);
         InstanceSnapshot final;
+        InstanceSnapshot? replayed;
         try
         {
             final = await writeStop.RunAsync(switchover, old, cancellationToken);
+            replayed = SwitchoverRules.BlocksCommits(switchover.Plan)
+                ? await switchover.Candidate.Session.ProbeAsync(cancellationToken)
+                : null;
+            await PromoteInTimeAsync(switchover, cancellationToken);
         }
-        catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
+        catch (Exception exception)
+            when (!switchover.Siblings.IsPromoting
+                && exception is InstanceOperationException or InstanceUnreachableException or StoreUnavailableException
+            )
         {
             await old.DisposeAsync();
             await undo.ReopenAtOnceAsync(switchover.Input, switchover.Claim);
             throw;
         }
-
-        var replayed = SwitchoverRules.BlocksCommits(switchover.Plan)
-            ? await switchover.Candidate.Session.ProbeAsync(cancellationToken)
-            : null;
-        await PromoteAsync(switchover, cancellationToken);
 
         // openGauss restarts the old primary as part of the promotion.
         var keepsRunning = !switchover.ShutsDown && !engines.For(old.Key).FenceStops;
@@ -235,22 +245,53 @@ public sealed class SwitchPrimary(
         }
     }
 
-    private async Task PromoteAsync(Switchover switchover, CancellationToken cancellationToken)
+    private static async Task<bool> HasLeftSourceAsync(FencedSession candidate, CancellationToken cancellationToken) =>
+        candidate.Key.Engine == DatabaseEngine.OpenGauss
+        || InterruptedPromotion.MayHaveTakenEffect(await candidate.Session.ProbeAsync(cancellationToken));
+
+    // Writes are stopped, so a stalled store must not keep the promotion from either beginning or being called off.
+    private async Task PromoteInTimeAsync(Switchover switchover, CancellationToken cancellationToken)
+    {
+        // The record may still arrive, and nothing on an openGauss candidate would show that it was called off.
+        var limit =
+            switchover.Candidate.Key.Engine == DatabaseEngine.OpenGauss
+                ? Timeout.InfiniteTimeSpan
+                : switchover.Budget / 2;
+        using var recording = new Deadline(limit, time, cancellationToken);
+        try
+        {
+            await PromoteAsync(switchover, recording.Token, cancellationToken);
+        }
+        catch (OperationCanceledException)
+            when (!cancellationToken.IsCancellationRequested && !switchover.Siblings.IsPromoting)
+        {
+            throw new InstanceOperationException(
+                $"The store did not record the promotion within {limit.TotalSeconds:0.###} s."
+            );
+        }
+    }
+
+    private async Task PromoteAsync(
+        Switchover switchover,
+        CancellationToken recording,
+        CancellationToken cancellationToken
+    )
     {
         var candidate = switchover.Candidate;
-        switchover.Siblings.MoveRest();
         await candidate.ChangeAsync(
             RecoveryTimeline.Promote,
             $"Promote {candidate.Key}: reset replication and make it writable.",
-            session =>
-                promotions.CompleteAsync(
-                    session.Key,
-                    PromotionSequence.RunAsync(session, switchover.Plan, switchover.Claim, cancellationToken),
-                    cancellationToken
-                ),
-            cancellationToken
+            ChangeAsync,
+            recording
         );
         await AnnounceAsync(switchover.Input, candidate, cancellationToken);
+
+        Task ChangeAsync(IInstanceSession session)
+        {
+            switchover.Siblings.MoveRest();
+            var promoting = PromotionSequence.RunAsync(candidate, switchover.Plan, switchover.Claim, cancellationToken);
+            return promotions.CompleteAsync(session.Key, promoting, cancellationToken);
+        }
     }
 
     private async Task AnnounceAsync(

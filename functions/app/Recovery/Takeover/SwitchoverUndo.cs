@@ -25,11 +25,11 @@ public sealed class SwitchoverUndo(
     WriteFence fence,
     RouterHolds routers,
     RecoveryTimeline timeline,
-    FleetStore store
+    FleetStore store,
+    TimeProvider time
 )
 {
-    /// <summary>The step that makes the old primary writable again.</summary>
-    public const string Step = "undo-demotion";
+    private static readonly TimeSpan StorePatience = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Finds a promotion by another manager, which may have held the locks since the switchover was planned.</summary>
     public async Task<ForeignPromotion?> FindForeignPromotionAsync(
@@ -50,19 +50,42 @@ public sealed class SwitchoverUndo(
 
     /// <summary>
     /// Lets the old primary serve again before any promotion has begun. While the locks are held, it need not wait for
-    /// the other servers, one of which may be the reason for the undo.
+    /// the other servers or the store, one of which may be the reason for the undo.
     /// </summary>
     public async Task ReopenAtOnceAsync(RecoveryStepInput input, PrimaryClaim claim)
     {
+        var (key, startedAt) = (input.Plan!.OldPrimary, time.GetUtcNow());
         try
         {
-            var isHeld = await claim.IsHeldOnAsync(input.Plan!.OldPrimary);
-            if (!isHeld)
+            // A lock that was never lost also proves that the server has not restarted, and still has its durability.
+            var isSameProcess = await claim.IsHeldOnAsync(key);
+            if (!isSameProcess && input.Plan.Switchover is not { ShutsDown: true })
             {
                 await claim.EnsureAsync(CancellationToken.None);
+                await ReopenAsync(input, claim);
+                return;
             }
 
-            await ReopenAsync(input);
+            await (isSameProcess ? Task.CompletedTask : claim.EnsureAsync(CancellationToken.None));
+            await using var old = await ResumeAsync(input);
+            await GrantAsync(input.Ticket, old, new WriteGrant(CommitSettings.Unchanged, EnsureLocksAsync: null));
+            var recording = timeline.RecordAsync(
+                input.Ticket,
+                RecoveryTimeline.UndoDemotion,
+                key,
+                Describe(key),
+                error: "",
+                startedAt
+            );
+            await Task.WhenAny(recording, Task.Delay(StorePatience, time));
+
+            // The rest of the undo needs the store, and commits may be waiting for the candidate.
+            if (!recording.IsCompletedSuccessfully)
+            {
+                await ResumeCandidateAsync(input.Ticket, input.Plan.Candidate!.Value);
+            }
+
+            await recording;
         }
         catch (Exception exception) when (IsExpected(exception))
         {
@@ -82,7 +105,9 @@ public sealed class SwitchoverUndo(
 
         try
         {
-            var isReopened = steps.Exists(step => step is { Step: Step, EndedAt: not null, Error: "" });
+            var isReopened = steps.Exists(step =>
+                step is { Step: RecoveryTimeline.UndoDemotion, EndedAt: not null, Error: "" }
+            );
             var doubt = isReopened ? null : await ReopenIfSafeAsync(input);
             if (doubt is not null)
             {
@@ -99,9 +124,10 @@ public sealed class SwitchoverUndo(
         // The old primary's commits may need the acknowledgments of any of them.
         var waking = WakeStandbysAsync(input, steps);
         var movingBack = MoveBackAsync(input, cause);
-        var problems = await ResumeCandidateAsync(input.Ticket, key);
+        var (isStranded, problems) = await ResumeCandidateAsync(input.Ticket, key);
         await waking;
-        return PromotionResult.Of(StepResult.NotDone(string.Join(' ', [await movingBack, .. problems])));
+        var undone = PromotionResult.Of(StepResult.NotDone(string.Join(' ', [await movingBack, .. problems])));
+        return undone with { IsStranded = isStranded };
     }
 
     private static bool IsExpected(Exception exception) =>
@@ -111,7 +137,7 @@ public sealed class SwitchoverUndo(
     private async Task<string?> ReopenIfSafeAsync(RecoveryStepInput input)
     {
         var (key, old) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
-        var promotion = await promotions.ResolveAsync(input.Ticket, key, CancellationToken.None);
+        var promotion = await promotions.ResolveAsync(input, key, CancellationToken.None);
         if (promotion != StepOutcome.NotDone)
         {
             return $"{key} is writable, or cannot be checked, or its promotion may still complete: {old} stays read-only.";
@@ -125,41 +151,56 @@ public sealed class SwitchoverUndo(
             return $"{foreign.Reason} {old} stays read-only.";
         }
 
-        await ReopenAsync(input);
+        await ReopenAsync(input, claim);
         return null;
     }
 
-    private Task ReopenAsync(RecoveryStepInput input)
+    private static string Describe(InstanceKey old) => $"The switchover failed: make {old} writable again.";
+
+    private Task ReopenAsync(RecoveryStepInput input, PrimaryClaim claim)
     {
         var (ticket, key) = (input.Ticket, input.Plan!.OldPrimary);
         return timeline.StepAsync(
             ticket,
-            Step,
+            RecoveryTimeline.UndoDemotion,
             key,
-            $"The switchover failed: make {key} writable again.",
+            Describe(key),
             ChangeAsync,
             CancellationToken.None
         );
 
         async Task ChangeAsync()
         {
-            if (input.Plan.Switchover is { ShutsDown: true })
-            {
-                await FencedSession.EnsureInChargeAsync(store, ticket, CancellationToken.None);
-                await engines
-                    .For(key)
-                    .CleanShutdown!.ResumeAsync(key, Switchover.OrderOf(input), CancellationToken.None);
-            }
-
-            await using var old = await sessions.ReplaceAsync(ticket, key, CancellationToken.None);
-            await old.EnsureInChargeAsync(CancellationToken.None);
-            await old.Session.SetReadOnlyAsync(readOnly: false, CancellationToken.None);
-            background.Track(routers.ReleaseAsync(ticket));
-            await fence.ResumeEventsAsync(ticket, old, CancellationToken.None);
+            await FencedSession.EnsureInChargeAsync(store, ticket, CancellationToken.None);
+            await using var old = await ResumeAsync(input);
+            var commits = await old.ReadReopeningAsync(CancellationToken.None);
+            await GrantAsync(ticket, old, new WriteGrant(commits, claim.EnsureAsync));
         }
     }
 
-    private async Task<IReadOnlyList<string>> ResumeCandidateAsync(FencingToken ticket, InstanceKey key)
+    /// <summary>Starts the old primary if the switchover shut it down, and opens a session there.</summary>
+    private async Task<FencedSession> ResumeAsync(RecoveryStepInput input)
+    {
+        var key = input.Plan!.OldPrimary;
+        if (input.Plan.Switchover is { ShutsDown: true })
+        {
+            await engines.For(key).CleanShutdown!.ResumeAsync(key, Switchover.OrderOf(input), CancellationToken.None);
+        }
+
+        return await sessions.ReplaceAsync(input.Ticket, key, CancellationToken.None);
+    }
+
+    private async Task GrantAsync(FencingToken ticket, FencedSession old, WriteGrant grant)
+    {
+        await WriteAccess.GrantAsync(old, grant, CancellationToken.None);
+        background.Track(routers.ReleaseAsync(ticket));
+        await fence.ResumeEventsAsync(ticket, old, CancellationToken.None);
+    }
+
+    private async Task<(bool IsStranded, IReadOnlyList<string> Problems)> ResumeCandidateAsync(
+        FencingToken ticket,
+        InstanceKey key
+    )
     {
         try
         {
@@ -171,11 +212,11 @@ public sealed class SwitchoverUndo(
                 await candidate.Session.StartReplicationAsync(CancellationToken.None);
             }
 
-            return [];
+            return (!snapshot.IsReplica, []);
         }
         catch (Exception exception) when (IsExpected(exception))
         {
-            return [$"Replication on {key} could not be restarted: {exception.Message}"];
+            return (false, [$"Replication on {key} could not be restarted: {exception.Message}"]);
         }
     }
 

@@ -113,7 +113,9 @@ public sealed class WriteStop(
                     deadline
                 );
                 var left = (await session.KillClientConnectionsAsync(deadline)).Left;
-                await fence.RecordLeftAsync(switchover.Ticket, old.Key, events.Length == 0 ? left : [.. left, events]);
+                await fence
+                    .RecordLeftAsync(switchover.Ticket, old.Key, events.Length == 0 ? left : [.. left, events])
+                    .WaitAsync(deadline);
             },
             deadline
         );
@@ -161,7 +163,7 @@ public sealed class WriteStop(
     {
         var candidate = switchover.Candidate;
         await candidate.ChangeAsync(
-            "wait-for-apply",
+            RecoveryTimeline.WaitForApply,
             $"Wait until {candidate.Key} has executed everything that {final.Key} has.",
             async session =>
             {
@@ -183,7 +185,7 @@ public sealed class WriteStop(
         );
         if (switchover.Plan.UsesPositions)
         {
-            await place.FixAsync(switchover.Ticket, final.Key, candidate, fetched: null, deadline);
+            await place.FixAsync(switchover.Ticket, final.Key, candidate, fetched: null, deadline).WaitAsync(deadline);
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Clusters;
@@ -34,8 +35,12 @@ public sealed record ClusterState : StoredRecord
     /// <summary>Recoveries that hold further automatic ones back, newest first.</summary>
     public IReadOnlyList<RecentRecovery> RecentRecoveries { get; init; } = [];
 
-    /// <summary>Who became the primary last; null when nobody has.</summary>
-    public LatestPromotion? LatestPromotion { get; init; }
+    /// <summary>Which server process accepts writes; null until a primary has been seen or promoted.</summary>
+    [JsonPropertyName("latestPromotion")]
+    public Term? Term { get; init; }
+
+    /// <summary>The latest change of the primary that was left in doubt; see <see cref="FindUnsettled"/>.</summary>
+    public UnsettledRecovery? Unsettled { get; init; }
 
     /// <summary>What the cluster should look like.</summary>
     public DesiredState Desired { get; init; } = new();
@@ -83,6 +88,14 @@ public sealed record ClusterState : StoredRecord
 
     /// <summary>The running rebuilds and the latest ones that have ended, newest first.</summary>
     public IReadOnlyList<RebuildRecord> Rebuilds { get; init; } = [];
+
+    /// <summary>The change of the primary that is still in doubt; null if the role has been decided since.</summary>
+    public UnsettledRecovery? FindUnsettled() =>
+        Unsettled is { Recovery: var recovery }
+        && (Term?.Epoch ?? 0) < recovery.Epoch
+        && Demoted.Any(demoted => demoted.Key == recovery.Failed && demoted.RecoveryUid == recovery.Uid)
+            ? Unsettled
+            : null;
 
     /// <summary>Whether a rebuild has reserved a server.</summary>
     public bool IsRebuilding(InstanceKey key) =>

@@ -100,7 +100,10 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>The manager's clock at the demotion; null in rows of releases that did not record it.</summary>
     public ClockMark? Clock { get; init; }
 
-    /// <summary>A rebuild was started, so no automatic one follows.</summary>
+    /// <summary>It lost its role in a protected cluster, without loss: what only it has was never acknowledged.</summary>
+    public bool WasProtected { get; init; }
+
+    /// <summary>A rebuild was started. Outside a protected cluster, no automatic one follows.</summary>
     public bool WasRebuildTried { get; init; }
 
     /// <summary>Its failover gave way to it, promoted no replica, and then found its data stale.</summary>

@@ -20,4 +20,7 @@ public sealed record RecentRecovery(
 {
     /// <summary>The finding that it answered.</summary>
     public AnalysisCode Code { get; init; }
+
+    /// <summary>For how long after its start it holds others back; null for the whole block period.</summary>
+    public TimeSpan? Pause { get; init; }
 }

@@ -26,6 +26,12 @@ public sealed record RecoveryOutcome
     /// <summary>Though there is no new primary for sure, the old one must not be it again by itself: another instance may accept writes.</summary>
     public bool StaysDemoted { get; init; }
 
+    /// <summary>It was neither completed nor undone, and can be resumed.</summary>
+    public bool IsInDoubt { get; init; }
+
+    /// <summary>Candidates that have lost their source and were not promoted. They rejoin like former primaries.</summary>
+    public IReadOnlyList<InstanceKey> Stranded { get; init; } = [];
+
     /// <summary>No replica was promoted, but the old primary has returned with stale data.</summary>
     public bool ReturnedStale { get; init; }
 

@@ -84,6 +84,12 @@ public sealed record RecoveryRequest : StoredRecord
     /// <summary>The manager that is gone and whose recovery, <see cref="Uid"/>, is gone on with; empty for a new one.</summary>
     public string TakesOverFrom { get; init; } = "";
 
+    /// <summary>The recovery <see cref="Uid"/> has ended in doubt, and is opened again.</summary>
+    public bool IsResumed { get; init; }
+
+    /// <summary>That recovery is to be undone and not completed.</summary>
+    public bool IsUndone { get; init; }
+
     /// <summary>When the trouble was first noticed (UTC).</summary>
     public DateTimeOffset? NoticedAt { get; init; }
 

@@ -369,6 +369,8 @@ export interface components {
         };
         /** @description An instance as the cluster knows it: its last good snapshot and how the latest probes went. */
         ClusterMember: {
+            /** @description An operator took it out of the cluster while the primary kept working, so it is no rival of a primary. */
+            hasDeparted?: boolean;
             /** @description The last good snapshot. */
             snapshot: components["schemas"]["InstanceSnapshot"];
             /** @description The latest probe that ended succeeded. What the snapshot says is current. */
@@ -649,6 +651,8 @@ export interface components {
         };
         /** @description A primary that lost its role. Until it has rejoined it is made read-only whenever it is seen writable. */
         DemotedInstance: {
+            /** @description It lost its role in a protected cluster, without loss: what only it has was never acknowledged. */
+            wasProtected?: boolean;
             /** @description Its address. */
             key: components["schemas"]["InstanceKey"];
             /** @description Its server id, by which MySQL's and MariaDB's servers are still told when their address has changed; may be empty. */
@@ -723,6 +727,10 @@ export interface components {
         };
         /** @description The source and the settings that a member should have as a replica. */
         DesiredMember: {
+            /** @description A recovery stopped its replication, and it has not been seen started since. */
+            wasInterrupted?: boolean;
+            /** @description It stopped replicating and became writable while the primary kept working. */
+            hasDeparted?: boolean;
             /** @description The member. */
             key: components["schemas"]["InstanceKey"];
             /** @description Its source; null while it is a primary. */
@@ -838,7 +846,7 @@ export interface components {
          * @description How a member differs from the desired state.
          * @enum {string}
          */
-        DifferenceKind: "durability" | "shortfall" | "writable" | "notAcknowledging" | "waitsForReplicas" | "gaveUp" | "credentials" | "formerSource" | "leftBehind" | "formerPrimary";
+        DifferenceKind: "durability" | "shortfall" | "writable" | "notAcknowledging" | "waitsForReplicas" | "gaveUp" | "staleConnection" | "credentials" | "formerSource" | "leftBehind" | "formerPrimary";
         /** @description An instance that is to be known. */
         DiscoverBody: {
             /** @description Its address, as host:port. */
@@ -2028,6 +2036,8 @@ export interface components {
         RecoveryKind: "deadPrimary" | "plannedTakeover" | "deadIntermediate" | "deadGroupMember" | "semiSyncReplicas" | "readOnlyPrimary" | "duplicatePrimary" | "deadStandby";
         /** @description What a recovery would do: shown as a what-if and executed as it is. */
         RecoveryPlan: {
+            /** @description When the candidate's server process started, by its own clock; null if unknown. */
+            candidateStartedAt?: string | null;
             /** @description Why. */
             kind: components["schemas"]["RecoveryKind"];
             /** @description The cluster. */

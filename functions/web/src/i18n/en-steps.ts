@@ -45,6 +45,7 @@ export const steps = {
   'step.semi-sync-count': 'Set the number of acknowledgers',
   'step.semi-sync-safety': 'Set the semi-sync timeout',
   'step.standby-names': 'Set the synchronous standbys',
+  'step.reconnect': 'Reconnect to the source',
   'step.renew-credentials': 'Renew the replication account',
   'step.verify-commit': 'Verify commits',
   'step.set-read-only': 'Make read-only',

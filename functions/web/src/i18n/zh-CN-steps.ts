@@ -46,6 +46,7 @@ export const stepsZhCN: Record<keyof typeof steps, string> = {
   'step.semi-sync-count': '设置确认从库数量',
   'step.semi-sync-safety': '设置半同步超时',
   'step.standby-names': '设置同步备库',
+  'step.reconnect': '重新连接上游',
   'step.renew-credentials': '更新复制账号',
   'step.verify-commit': '验证提交',
   'step.set-read-only': '设为只读',

@@ -1,0 +1,103 @@
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Planning;
+
+/// <summary>A change of the primary that was interrupted, and what the servers show about it now. Pure.</summary>
+/// <param name="Topology">The cluster.</param>
+/// <param name="Plan">The plan that was being executed.</param>
+/// <param name="Promoted">The servers whose promotion was begun.</param>
+public sealed record InterruptedPromotion(
+    ClusterTopology Topology,
+    RecoveryPlan Plan,
+    IReadOnlyCollection<InstanceKey> Promoted
+)
+{
+    /// <summary>The recovery has begun to point a server at its candidate, which may then have acknowledged commits.</summary>
+    public bool HasMovedReplicas { get; init; }
+
+    /// <summary>The cluster is protected, so a server without replicas acknowledges no commit.</summary>
+    public bool IsProtected { get; init; }
+
+    private List<ClusterMember> Responding => [.. Topology.Members.Values.Where(member => member.IsLastCheckValid)];
+
+    /// <summary>
+    /// Whether a promotion that was begun has changed its candidate's role, or may still do so. A server loses its
+    /// source before it is asked to accept writes, except on openGauss, where one command does both.
+    /// </summary>
+    public static bool MayHaveTakenEffect(InstanceSnapshot candidate) =>
+        !candidate.IsReplica || candidate.Key.Engine == DatabaseEngine.OpenGauss;
+
+    /// <summary>Whether a replica that reconnected to the old primary has transactions that a candidate lacks.</summary>
+    public static bool HasReceivedMore(ClusterMember replica, ClusterMember candidate)
+    {
+        if (
+            replica.Key == candidate.Key
+            || replica
+                is not { IsLastCheckValid: true, Snapshot.Replication.Receiver: not ReplicationThreadState.Stopped }
+        )
+        {
+            return false;
+        }
+
+        var theirs = InstanceTransactions.Of(replica.Snapshot, replica.ErrantGtidSet).Held;
+        var own = InstanceTransactions.Of(candidate.Snapshot, candidate.ErrantGtidSet).Held;
+        return theirs is not null && own is not null && theirs.Kind == own.Kind && !own.Contains(theirs);
+    }
+
+    /// <summary>How to go on. The recovery checks again under its locks, so a stale observation costs only an attempt.</summary>
+    public PromotionCourse Judge()
+    {
+        var responding = Responding;
+        var isOperatorsTurn = responding.Exists(member =>
+            member.Key == Plan.OldPrimary || member.Key == Plan.Candidate
+                ? member.InMaintenance
+                : member is { HasDeparted: false, Snapshot: { IsReadOnly: false, IsReplica: false } }
+        );
+        var silent = Promoted.Except(responding.Select(member => member.Key));
+        if (isOperatorsTurn || silent.Any(key => !IsStarved(key)))
+        {
+            return PromotionCourse.Wait;
+        }
+
+        var candidate = responding.Find(member => member.Key == Plan.Candidate && Promoted.Contains(member.Key));
+        if (candidate is not null && MayHaveTakenEffect(candidate.Snapshot) && !IsOvertaken(candidate))
+        {
+            return PromotionCourse.Complete;
+        }
+
+        // An undo refuses while any other server is writable.
+        var isUndoable = responding.TrueForAll(member =>
+            member.Key == Plan.OldPrimary || member.Snapshot.IsReadOnly || member.HasDeparted
+        );
+        return isUndoable ? PromotionCourse.Undo : PromotionCourse.Wait;
+    }
+
+    /// <summary>
+    /// Whether a candidate has provably acknowledged no commit, whatever became of its promotion: its commits wait, and
+    /// no server has followed it. The old primary can then keep its role.
+    /// </summary>
+    public bool IsStarved(InstanceKey candidate) =>
+        IsProtected
+        && !HasMovedReplicas
+        && Plan is { Kind: RecoveryKind.DeadPrimary, UsesSemiSync: true }
+        && Topology.ReplicasOf(candidate).Count == 0
+        && Topology.Members.Values.All(member => member.IsLastCheckValid || member.Key == candidate);
+
+    private bool IsOvertaken(ClusterMember candidate) =>
+        candidate.Snapshot.IsReadOnly
+        && !HasMovedReplicas
+        && Topology.ReplicasOf(Plan.OldPrimary).Any(replica => HasReceivedMore(replica, candidate));
+}
+
+/// <summary>How to go on with a change of the primary that ended in doubt.</summary>
+public enum PromotionCourse
+{
+    /// <summary>A server that may have been promoted does not respond, or an operator has taken over.</summary>
+    Wait,
+
+    /// <summary>The candidate has left its source, and becomes the primary.</summary>
+    Complete,
+
+    /// <summary>The old primary gets its role back.</summary>
+    Undo,
+}
