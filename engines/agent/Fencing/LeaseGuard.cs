@@ -36,6 +36,10 @@ internal sealed class LeaseGuard(
 
     private bool MayResume => lease.Holds && !lease.IsReplaced;
 
+    // The fence keeps openGauss from running as a primary, and its rejoin starts it before a manager disowns it.
+    private bool IsFencedAndDown =>
+        database is { CanFence: true, CanDemote: false } && desk.State.FenceReason is not null && !Server.Alive;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         // The previous agent may have died between the signal and its record.
@@ -45,7 +49,16 @@ internal sealed class LeaseGuard(
         }
         if (!lease.State.IsSuspended)
         {
-            await Task.WhenAll(witnesses.RunAsync(stoppingToken), lease.AwaitFirstRenewalAsync(stoppingToken));
+            // The server may have become a replica while no agent ran, and must not be suspended as a primary.
+            var observing = Task.WhenAny(
+                ObserveAsync(stoppingToken),
+                Task.Delay(options.Fencing.Lease / 4, time, stoppingToken)
+            );
+            await Task.WhenAll(
+                witnesses.RunAsync(stoppingToken),
+                lease.AwaitFirstRenewalAsync(stoppingToken),
+                observing
+            );
         }
 
         // The loops are separate so that no peer, query or disk write can delay the suspension.
@@ -137,7 +150,11 @@ internal sealed class LeaseGuard(
     {
         try
         {
-            if (lease.State.IsSuspended)
+            if (lease.IsRequired && IsFencedAndDown)
+            {
+                lease.Change(state => state with { Witnesses = [], IsSuspended = false });
+            }
+            else if (lease.State.IsSuspended)
             {
                 await SettleSuspendedAsync(cancellationToken);
             }

@@ -5,7 +5,7 @@ namespace Ham4Db.Core.Protection;
 /// <param name="Lacks">What it lacks, in the order of the conditions. What is unknown counts as lacking.</param>
 public sealed record ClusterProtection(bool IsProtected, IReadOnlyList<ProtectionLack> Lacks)
 {
-    // A crash, a restart or a partition causes these in a cluster that is set up correctly.
+    // A crash, a restart, a partition or the pause after a recovery causes these in a cluster that is set up correctly.
     private static readonly HashSet<string> Impairments =
     [
         LackCode.NotObserved,
@@ -22,6 +22,7 @@ public sealed record ClusterProtection(bool IsProtected, IReadOnlyList<Protectio
         LackCode.WeakWaitPoint,
         LackCode.StartUnknown,
         LackCode.AccountsUnknown,
+        LackCode.FailoverNotAutomatic,
         LackCode.FailoverBlocked,
         LackCode.MissingWitnesses,
     ];

@@ -75,6 +75,9 @@ public sealed record RejoinReport(InstanceKey Key, string Problem, string? Erran
     /// <summary>It was stopped to be set back.</summary>
     public bool IsBegun { get; init; }
 
+    /// <summary>It is a replica that received unacknowledged commits from this former primary; otherwise null.</summary>
+    public InstanceKey? DivergedWith { get; init; }
+
     /// <summary>A person has to decide.</summary>
     public bool AwaitsDecision { get; init; }
 

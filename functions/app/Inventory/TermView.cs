@@ -80,10 +80,17 @@ internal static class TermView
     private static string? FindRestartedSet(ClusterMember member) =>
         member.RestartedReadOnly ? member.Snapshot.ExecutedGtidSet : null;
 
-    // Only a failover plans on final positions, so only its plan holds every commit that was acknowledged before.
+    /// <returns>What was acknowledged before the promotion, unless a member has that; null if it is unknown.</returns>
     private static string? FindPromotedSet(ClusterState state, InstanceSnapshot snapshot)
     {
         var plan = FindPlan(state, snapshot.Key);
+
+        // A switchover plans before the positions are final, but its old primary has everything, and may have rejoined.
+        if (plan is { Kind: RecoveryKind.PlannedTakeover, UsesSemiSync: true })
+        {
+            return state.Demoted.Any(demoted => demoted.Key == plan.OldPrimary) ? null : snapshot.ExecutedGtidSet;
+        }
+
         var promotedAt = plan?.Steps.FirstOrDefault(step => step.Kind == PlanStepKind.WaitForApply)?.GtidSet;
         return
             plan is { Kind: RecoveryKind.DeadPrimary, UsesSemiSync: true }

@@ -168,9 +168,7 @@ public sealed class TopologyReader(
                     && (member.RestartedReadOnly || LostWritesAtRestart(member, snapshot)),
                 Restarts = member.Restarts + (HasRestarted(member, snapshot) ? 1 : 0),
                 LastReplicationTls = snapshot.Replication is { } channel ? channel.Tls : member.LastReplicationTls,
-                CommitWait = IsSameCommitWaiting(member.Snapshot, snapshot)
-                    ? member.CommitWait + (now - member.LastChecked)
-                    : TimeSpan.Zero,
+                CommitWait = MeasureCommitWait(member, snapshot, now),
                 BinlogPositionUnchangedSince = StandsStill(member.Snapshot, snapshot)
                     ? member.BinlogPositionUnchangedSince ?? member.LastChecked
                     : null,
@@ -200,8 +198,17 @@ public sealed class TopologyReader(
     private static bool HasRestarted(ClusterMember before, InstanceSnapshot now) =>
         !before.IsUnseen && (before.RefusesConnections || now.HasRestartedSince(before.Snapshot));
 
-    private static bool IsSameCommitWaiting(InstanceSnapshot before, InstanceSnapshot now) =>
-        now.SemiSync.WaitingCommit is { } commit && commit == before.SemiSync.WaitingCommit;
+    // After a partition, the replicas' connections resume later than the manager's, and a commit has waited all along.
+    private static TimeSpan MeasureCommitWait(ClusterMember before, InstanceSnapshot seen, DateTimeOffset now) =>
+        seen.SemiSync.WaitingCommit switch
+        {
+            null => TimeSpan.Zero,
+            var commit when commit == before.Snapshot.SemiSync.WaitingCommit => before.CommitWait
+                + (now - before.LastChecked),
+            _ when before is { IsSilent: true, IsLastCheckPartial: false } => before.LastChecked
+                - before.Snapshot.SeenAt,
+            _ => TimeSpan.Zero,
+        };
 
     // Further commits may still enter MySQL's binary log while all of them wait; none of them counts as executed.
     private static bool StandsStill(InstanceSnapshot before, InstanceSnapshot now) =>

@@ -100,7 +100,9 @@ public sealed class FailureConfirmation(
         }
 
         await outages.AskAgentAsync(source, replicas, cancellationToken);
-        var ranUnseen = outages.Describe(source) is { RanUnseen: true } || source.Restart.IsPossible;
+        var ranUnseen =
+            outages.Describe(source) is { RanUnseen: true }
+            || (source.Restart.IsPossible && !outages.IsCoveredByTerm(source));
         probes.RecordFailure(source, failure with { IsPartial = answer.IsAlive }, ranUnseen);
         await evaluation.RunAfterFailureAsync(silent, client, cancellationToken);
         if (silent.Count == 0 || await IsRecoveryOpenedAsync(cancellationToken))

@@ -19,6 +19,8 @@ public sealed partial class AutoRebuild(
     ILogger<AutoRebuild> logger
 )
 {
+    private const int MostInstallations = 2;
+
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
 
@@ -84,14 +86,13 @@ public sealed partial class AutoRebuild(
         return null;
     }
 
-    // An operator who has canceled or requested a rebuild has taken the server over.
+    // An operator who has canceled a rebuild has taken the server over. Each installation keeps a data directory.
     private static bool MayTry(ClusterState state, DemotedInstance demoted, DateTimeOffset now)
     {
         var tried = state.Rebuilds.Where(r => r.Request.Instance == demoted.Key && r.StartedAt >= demoted.At).ToList();
-        return tried.TrueForAll(r =>
-            r is { CanceledBy: null, Actor: RecoveryRequest.AutomaticActor }
-            && now - r.StartedAt >= BackOff.After(tried.Count, FirstPause, LongestPause)
-        );
+        var pause = BackOff.After((2 * tried.Count) - 1, FirstPause, LongestPause);
+        return tried.Count(r => r.MayBeInstalled) < MostInstallations
+            && tried.TrueForAll(r => r.CanceledBy is null && now - r.StartedAt >= pause);
     }
 
     [LoggerMessage(

@@ -7,6 +7,7 @@ using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Operations;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.State.Recovery;
@@ -24,6 +25,7 @@ public sealed class Reconciler(
     Rejoins rejoins,
     Rebuilds rebuilds,
     LostAcknowledgments acknowledgments,
+    WriteFence fence,
     StartThrottle starts,
     GlobalSwitchCache globalSwitch,
     Ham4DbOptions options,
@@ -34,6 +36,7 @@ public sealed class Reconciler(
     private static readonly TimeSpan StoreAgain = TimeSpan.FromMilliseconds(500);
 
     private readonly RepairSchedule _schedule = new(time);
+    private DateTimeOffset? _withdrawnFor;
 
     /// <summary>Runs after each evaluation of the cluster.</summary>
     public async Task RunAsync(
@@ -52,11 +55,7 @@ public sealed class Reconciler(
         await ReleaseCommitsAsync(topology, cancellationToken);
         await rebuilds.RunAsync(topology, client, cancellationToken);
         var isStored = ReferenceEquals(topology.Desired, cluster.State.Desired);
-        var term = TermLearner.Learn(
-            cluster.State,
-            topology,
-            await JudgeProtectionAsync(record, topology, cancellationToken)
-        );
+        var term = await LearnTermAsync(record, topology, cancellationToken);
         if ((!isStored || term != cluster.State.Term) && starts.May("desired", StoreAgain))
         {
             var change = new SetDesiredState(topology.Desired, cluster.State.Epoch) { Term = term };
@@ -81,6 +80,32 @@ public sealed class Reconciler(
                 await RepairAsync(difference, topology, client, cancellationToken);
             }
         }
+    }
+
+    private async Task<Term?> LearnTermAsync(
+        ClusterRecord record,
+        ClusterTopology topology,
+        CancellationToken cancellationToken
+    )
+    {
+        // A fence that arrived after the primary was seen writable would look like an operator's choice.
+        if (
+            cluster.State.Term is { OwedSince: { } since } owed
+            && since != _withdrawnFor
+            && topology.Members.GetValueOrDefault(owed.Key) is { IsLastCheckValid: true, IsDemoted: false }
+        )
+        {
+            await fence.WithdrawAsync(owed.Key, cancellationToken);
+            _withdrawnFor = since;
+            cluster.Instances.GetValueOrDefault(owed.Key)?.ProbeSoon();
+            return owed;
+        }
+
+        return TermLearner.Learn(
+            cluster.State,
+            topology,
+            await JudgeProtectionAsync(record, topology, cancellationToken)
+        );
     }
 
     private async Task<ClusterProtection?> JudgeProtectionAsync(

@@ -80,7 +80,8 @@ sealed class Acknowledgers
 
     // The desired state is learned only while the primary responds. This sees a restart that the uptime is too coarse for.
     bool HasRestartedWithoutPrimary(ClusterMember member) =>
-        _desired.Find(member.Key)?.Seen is { } seen && member.Restarts > seen.Restarts;
+        _desired.Find(member.Key)?.Seen?.Restarts < member.Restarts
+        && member.Snapshot.FindStart() + ProbeRound > _primary.SeenAt;
 
     // The times only add suspects: a replica that ran after the primary's last report may have connected since.
     bool MayHaveAcknowledged(ClusterMember member) =>

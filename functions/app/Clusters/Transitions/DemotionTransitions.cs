@@ -27,6 +27,24 @@ internal static class DemotionTransitions
     /// <summary>Forgets one that has rejoined, with its downtime, or notes why it has not.</summary>
     public static ClusterState ReportRejoin(ClusterState state, RejoinReport report)
     {
+        // Such a replica needs the same export and rebuild as its source.
+        if (
+            state.Demoted.FirstOrDefault(d => d.Key == report.DivergedWith) is { } source
+            && state.Demoted.All(d => d.Key != report.Key)
+        )
+        {
+            var follower = new DemotedInstance
+            {
+                Key = report.Key,
+                RecoveryUid = source.RecoveryUid,
+                At = source.At,
+                Successor = source.Successor,
+                PromotedAt = source.PromotedAt,
+                WasProtected = source.WasProtected,
+            };
+            return state with { Demoted = [.. state.Demoted, follower] };
+        }
+
         var rejoined = report.Problem.Length == 0;
         var downtimes = new Dictionary<string, Downtime>(state.Downtimes);
         if (rejoined)
@@ -65,7 +83,7 @@ internal static class DemotionTransitions
         }
 
         // In a protected cluster every commit waits for a replica, so no client has seen these succeed.
-        if (wasProtected && !report.WroteAlone && recovery.Kind == RecoveryKind.DeadPrimary)
+        if (wasProtected && !report.WroteAlone)
         {
             var description =
                 $"No acknowledged commit was lost. {report.Lost} on {report.Key} never got an acknowledgment.";

@@ -146,6 +146,7 @@ internal static class UnfinishedTransitions
                 RecoveryUid = recovery.Uid,
                 At = now,
                 Successor = recovery.Failed,
+                IsStranded = true,
                 WasProtected = state.Term is { IsProtected: true },
             });
         return state with { Demoted = [.. state.Demoted, .. stranded] };

@@ -173,7 +173,7 @@ public sealed class RejoinOldPrimary(
 
             var startedBehind = await StartedBehindAsync(mine, theirs, demotion, cancellationToken);
             var errant = RejoinByRebuild.ErrantOf(mine, theirs, demotion, startedBehind);
-            if (setBack is not null && !mine.IsReplica)
+            if (setBack is not null && !IsStandby(mine, demotion))
             {
                 var copy = startedBehind
                     ? $" It came back with older data than {theirs.Key} had at its promotion: stop it and rebuild it from there with pg_basebackup. pg_rewind would leave it broken."
@@ -237,16 +237,22 @@ public sealed class RejoinOldPrimary(
         }
     }
 
+    private static bool IsStandby(InstanceSnapshot mine, DemotedInstance demotion) =>
+        mine.IsReplica
+        || (demotion.IsStranded && mine is { Key.Engine: DatabaseEngine.PostgreSql, IsSuperReadOnly: true });
+
     // Repointing is enough for a standby, unless it has diverged or an earlier rejoin left it unable to stream.
     private static bool NeedsAgent(InstanceSnapshot mine, InstanceSnapshot theirs, DemotedInstance demotion)
     {
-        if (mine.Replication is not { } status)
+        if (!IsStandby(mine, demotion))
         {
             return true;
         }
 
         var isStuck =
-            demotion.IsBegun && status.Source == theirs.Key && status.Receiver == ReplicationThreadState.Other;
+            demotion.IsBegun
+            && mine.Replication is { Receiver: ReplicationThreadState.Other } status
+            && status.Source == theirs.Key;
         return mine.Key.Engine == DatabaseEngine.PostgreSql
             && (isStuck || RejoinByRebuild.ErrantOf(mine, theirs, demotion, startedBehind: false).Length > 0);
     }

@@ -33,21 +33,52 @@ public sealed class RejoinReplica(
     public async Task<RejoinReport> RunAsync(RejoinRequest request, CancellationToken cancellationToken)
     {
         var problem = await TryAsync(request, cancellationToken);
-        if (problem.Length > 0)
+        if (problem.Length == 0)
         {
-            await store.Audit.AddAsync(
-                new AuditRecord(
-                    time.GetUtcNow(),
-                    "rejoin-replica",
-                    request.Ticket.ClusterId,
-                    request.Key,
-                    RecoveryRequest.AutomaticActor,
-                    problem
-                ),
-                cancellationToken
-            );
+            return new RejoinReport(request.Key, problem, ErrantGtidSet: null);
         }
-        return new RejoinReport(request.Key, problem, ErrantGtidSet: null);
+
+        await store.Audit.AddAsync(
+            new AuditRecord(
+                time.GetUtcNow(),
+                "rejoin-replica",
+                request.Ticket.ClusterId,
+                request.Key,
+                RecoveryRequest.AutomaticActor,
+                problem
+            ),
+            cancellationToken
+        );
+        return new RejoinReport(request.Key, problem, ErrantGtidSet: null)
+        {
+            DivergedWith = await FindDivergedWithAsync(request, cancellationToken),
+        };
+    }
+
+    /// <returns>The former primary from which the replica got all that its successor lacks; null for none.</returns>
+    private async Task<InstanceKey?> FindDivergedWithAsync(RejoinRequest request, CancellationToken cancellationToken)
+    {
+        var state = await store.States.GetAsync(request.Ticket.ClusterId, cancellationToken);
+        if (state.Epoch != request.Ticket.Epoch || !state.Demoted.Any(demoted => demoted.WasProtected))
+        {
+            return null;
+        }
+
+        var topology = await reader.ProbeAsync(request.Ticket.ClusterId, Timeout, dead: null, cancellationToken);
+        var source = topology.SourceOf(request.Key)?.Key;
+        if (
+            state.Demoted.FirstOrDefault(demoted => demoted.WasProtected && demoted.Key == source) is not { } former
+            || topology.Members[request.Key] is not { IsLastCheckValid: true, ErrantGtidSet: "" } replica
+            || topology.Members.GetValueOrDefault(request.Primary) is not { IsLastCheckValid: true } primary
+        )
+        {
+            return null;
+        }
+
+        var isAhead = !ErrantTransactions
+            .OfAbsentReplica(replica.Snapshot, primary.Snapshot, former.PromotedAt)
+            .IsEmpty;
+        return isAhead ? former.Key : null;
     }
 
     /// <returns>Why it does not follow; empty when it does.</returns>

@@ -7,11 +7,17 @@ using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Replicas;
 
 /// <summary>Detaches replicas that a failover leaves behind, so that none follows the old primary again by accident when that is back.</summary>
-public sealed class LostReplicaDetacher(TopologyReader reader, FencedSessionFactory guard, Ham4DbOptions options)
+public sealed class LostReplicaDetacher(
+    TopologyReader reader,
+    FencedSessionFactory guard,
+    Ham4DbOptions options,
+    FleetStore store
+)
 {
     /// <summary>Detaches the replicas for which the plan says so, and those that were to move and did not. Run twice, it finds them detached.</summary>
     /// <param name="input">The recovery.</param>
@@ -25,8 +31,15 @@ public sealed class LostReplicaDetacher(TopologyReader reader, FencedSessionFact
     )
     {
         var planned = input.Plan!.Steps.Where(s => s.Kind == PlanStepKind.Detach).Select(s => s.Target);
+
+        // In a protected cluster the old primary cannot commit, and a detached replica would never return by itself.
+        var isProtected =
+            lost.Count > 0
+            && (await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken)).Term is { IsProtected: true };
         var unmoved =
-            options.DetachLostReplicasAfterMasterFailover && input.Plan.Kind == RecoveryKind.DeadPrimary ? lost : [];
+            !isProtected && options.DetachLostReplicasAfterMasterFailover && input.Plan.Kind == RecoveryKind.DeadPrimary
+                ? lost
+                : [];
         var problems = await Task.WhenAll(
             planned.Concat(unmoved).Distinct().Select(key => DetachAsync(input, key, cancellationToken))
         );

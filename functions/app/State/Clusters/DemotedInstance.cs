@@ -100,6 +100,9 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>The manager's clock at the demotion; null in rows of releases that did not record it.</summary>
     public ClockMark? Clock { get; init; }
 
+    /// <summary>It was a candidate that lost its source in an aborted promotion.</summary>
+    public bool IsStranded { get; init; }
+
     /// <summary>It lost its role in a protected cluster, without loss: what only it has was never acknowledged.</summary>
     public bool WasProtected { get; init; }
 

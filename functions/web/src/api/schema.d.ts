@@ -651,6 +651,8 @@ export interface components {
         };
         /** @description A primary that lost its role. Until it has rejoined it is made read-only whenever it is seen writable. */
         DemotedInstance: {
+            /** @description It was a candidate that lost its source in an aborted promotion. */
+            isStranded?: boolean;
             /** @description It lost its role in a protected cluster, without loss: what only it has was never acknowledged. */
             wasProtected?: boolean;
             /** @description Its address. */
