@@ -1,6 +1,5 @@
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.State.Clusters;

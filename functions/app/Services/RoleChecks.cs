@@ -3,7 +3,6 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Recovery.Takeover;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Store;

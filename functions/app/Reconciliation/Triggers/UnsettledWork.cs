@@ -1,6 +1,5 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Failover;
