@@ -584,6 +584,7 @@ end:
 #define SETTING(name, preset) c_code { name = getenv(#name) ? atoi(getenv(#name)) : preset; };
 
 #include "lease.pml"
+#include "doubt.pml"
 
 init {
     atomic {
@@ -592,6 +593,7 @@ init {
         recoveriesLeft = recoveries;
         if
         :: agents -> run Lease()
+        :: doubt -> run Doubt()
         :: else -> run Manager(0); run Manager(1); run Environment()
         fi
     }

@@ -24,7 +24,7 @@ search() {
   done
   env -i "$@" ./pan -n -m300000 -w22 >pan.log 2>&1
   code=$?
-  found=$(grep -m 1 'assertion violated ' pan.log | grep -oE '(G[149]|reach)_[a-z_]+')
+  found=$(grep -m 1 'assertion violated ' pan.log | grep -oE '(G[1249]|reach)_[a-z_]+')
   [ -z "$found" ] || return
   found="an incomplete search"
   if [ $code -eq 0 ] && grep -q 'errors: 0$' pan.log && ! grep -qE 'not completed|too small|out of memory|MEMLIM' pan.log; then
@@ -59,7 +59,7 @@ check_all() {
     fi
   done < <(grep -vE '^(#|$)' "$model/checks.txt")
   for name in $(sed -nE 's/^SAFEGUARD\(([a-z_]+)\).*/\1/p' switches.pml); do
-    grep -qE "^G[149]_[a-z_]+ +$name=0" "$model/checks.txt" && continue
+    grep -qE "^G[1249]_[a-z_]+ +$name=0" "$model/checks.txt" && continue
     failed=$((failed + 1))
     echo "FAIL no check turns off the safeguard $name"
   done

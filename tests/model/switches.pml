@@ -10,7 +10,8 @@
  *                            partition. A manager that reaches only that server fences it.
  *   recovery_stays_in_store  It continues on the copy while it holds locks on a majority of all members.
  *   require_stops_all        It stops receivers only on reachable replicas.
- *   durable_stop             On MySQL and MariaDB, a stopped receiver starts again with its server.
+ *   durable_stop             On MySQL and MariaDB, a stopped receiver starts again with its server. A protected
+ *                            cluster waits for the write lease instead.
  *   earlier_primaries_count  It reports an earlier unfenced primary, but `require` does not refuse because of it.
  *   rejoin_checks_source     It checks only that the new primary has not become a replica.
  *   rejoin_takes_lock        It takes the cluster's lock rather than the primary lock.
@@ -63,6 +64,15 @@ SETTING(agents, 0)                   /* Checks the write lease instead of the re
 SETTING(lease_replicas, 3)           /* From 1 to 4. */
 SETTING(shared_store, 0)             /* Manager 1 has the shared store, and manager 0 has lost it. */
 SETTING(reach_resume, 0)             /* Goal: a suspended primary resumes. */
+
+/* An interrupted promotion (doubt.pml) */
+SAFEGUARD(grant_restores_durability) /* Whoever makes a server writable first makes its commits wait. */
+SAFEGUARD(doubt_keeps_replicas_off)  /* While a promotion is in doubt, no replica returns to the old primary. */
+SAFEGUARD(complete_without_source)   /* A candidate that has lost its source is promoted, and not undone. */
+SAFEGUARD(starved_needs_no_move)     /* A silent candidate is given up only if no move to it was begun. */
+SETTING(doubt, 0)                    /* Checks that instead of the rest of the protocol. */
+SETTING(reach_resumed, 0)            /* Goal: a promotion that was given up is resumed. */
+SETTING(reach_starved_undo, 0)       /* Goal: the old primary gets its role back while the candidate is down. */
 
 /* The cluster */
 SETTING(policy_require, 0)           /* The data loss policy is `require`. */
