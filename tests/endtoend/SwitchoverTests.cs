@@ -51,7 +51,7 @@ public sealed class SwitchoverTests
         fleet.Server(0).Kill();
 
         await fleet.WaitForAsync("the failover has ended", async () =>
-            await fleet.StateAsync() is { ActiveRecovery: null, Term: not null }
+            await fleet.StateAsync() is { ActiveRecovery: null, Term.Epoch: > 0 }
         );
         await fleet.Server(1).ExecuteAsync($"SET lock_wait_timeout = 5; {Insert}", Cancelled);
     }

@@ -51,7 +51,7 @@ public static class FailureAnalysis
         var replicas = topology.ReplicasOf(member.Key);
         var input = Observe(topology, member, replicas, policy, now) with
         {
-            HasRival = rivals.Any(r => r != member.Key),
+            HasRival = !member.HasDeparted && rivals.Any(r => r != member.Key),
             IsSurplus = surplus == member.Key,
         };
         var row = DecisionTable.Decide(input);

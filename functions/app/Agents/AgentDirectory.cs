@@ -27,6 +27,7 @@ public sealed class AgentDirectory(
 
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly SemaphoreSlim _reading = new(1);
+    private readonly Lock _indexing = new();
     private volatile ILookup<InstanceKey, string> _byInstance = Array
         .Empty<string>()
         .ToLookup(_ => default(InstanceKey));
@@ -216,18 +217,24 @@ public sealed class AgentDirectory(
 
     private static InstanceKey Plain(InstanceKey key) => key with { Host = key.Host.ToLowerInvariant() };
 
-    private void Index() =>
-        _byInstance = _entries
-            .Values.Select(entry => entry.Present)
-            .Where(record => record.Report.Protocol == AgentProtocol.V2)
-            .SelectMany(
-                record => new[] { record.Host, record.Report.Address }.Distinct(StringComparer.OrdinalIgnoreCase),
-                (record, host) => (record.Report, Host: host)
-            )
-            .ToLookup(
-                beside => Plain(new InstanceKey(beside.Report.Engine, beside.Host, beside.Report.Port ?? 0)),
-                beside => beside.Report.Id
-            );
+    // Without the lock, an index that was built earlier could replace one with a newer agent.
+    private void Index()
+    {
+        lock (_indexing)
+        {
+            _byInstance = _entries
+                .Values.Select(entry => entry.Present)
+                .Where(record => record.Report.Protocol == AgentProtocol.V2)
+                .SelectMany(
+                    record => new[] { record.Host, record.Report.Address }.Distinct(StringComparer.OrdinalIgnoreCase),
+                    (record, host) => (record.Report, Host: host)
+                )
+                .ToLookup(
+                    beside => Plain(new InstanceKey(beside.Report.Engine, beside.Host, beside.Report.Port ?? 0)),
+                    beside => beside.Report.Id
+                );
+        }
+    }
 
     private async Task RefreshQuietlyAsync()
     {

@@ -2,6 +2,7 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
@@ -190,6 +191,53 @@ public sealed class RecoveryGateTests
         Assert.True(Detection.IsToBeAnnounced(state, detection, TimeSpan.Zero, Now));
         Assert.False(
             Detection.IsToBeAnnounced(new ClusterState { Detections = [detection] }, detection, TimeSpan.Zero, Now)
+        );
+    }
+
+    [Theory]
+    [InlineData(true, false, LossVerdict.None, 0, 5)]
+    [InlineData(true, false, LossVerdict.None, 3, 40)]
+    [InlineData(true, false, LossVerdict.None, 20, 600)]
+    [InlineData(true, false, LossVerdict.Possible, 0, 3600)]
+    [InlineData(true, true, LossVerdict.None, 0, 3600)]
+    [InlineData(false, false, LossVerdict.None, 0, 3600)]
+    public void A_protected_cluster_pauses_after_a_failover_that_lost_nothing(
+        bool isProtected,
+        bool isPeriodSet,
+        LossVerdict verdict,
+        int earlier,
+        int seconds
+    )
+    {
+        var before = new RecentRecovery("earlier", RecoveryKind.DeadPrimary, One, Now, RecoveryStatus.Succeeded);
+        var state = new ClusterState
+        {
+            Term = new Term(One, Now) { IsProtected = isProtected },
+            RecentRecoveries = [.. Enumerable.Repeat(before, earlier)],
+        };
+        var plan = new RecoveryPlan
+        {
+            Kind = RecoveryKind.DeadPrimary,
+            ClusterId = "c",
+            OldPrimary = One,
+            Loss = DataLoss.Nothing with { Verdict = verdict },
+        };
+        var ended = new RecoveryRecord
+        {
+            Uid = "latest",
+            ClusterId = "c",
+            Kind = RecoveryKind.DeadPrimary,
+            Failed = One,
+            Status = RecoveryStatus.Succeeded,
+            Plan = plan,
+        };
+
+        var pause = RecoveryGate.PauseAfter(state, ended, new Ham4DbOptions { IsRecoveryPeriodBlockSet = isPeriodSet });
+        state = state with { RecentRecoveries = [before with { Pause = pause }] };
+
+        Assert.Equal(
+            Now.AddSeconds(seconds),
+            RecoveryGate.Refuse(state, Request(RecoveryKind.DeadPrimary), On, Hour, Now)?.Until
         );
     }
 

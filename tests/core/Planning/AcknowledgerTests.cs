@@ -77,6 +77,23 @@ public class AcknowledgerTests
         AssertVerdict(isSafe, fleet, lost: 0, TestFleet.Key(1));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_restart_within_a_second_of_the_last_check_is_told_by_its_count(bool hasRestarted)
+    {
+        var fleet = TestFleet
+            .Oracle(2)
+            .Snapshot([2, 3], s => s with { SeenAt = TestFleet.Now.AddSeconds(20), UptimeSeconds = 3600, SemiSync =
+                        new() { ReplicaEnabled = true } })
+            .Snapshot([2], s => s with { UptimeSeconds = 20 })
+            .Snapshot([1], s => s with { SemiSync = Waiting(1) })
+            .Learn()
+            .Restarted(hasRestarted ? [2] : []);
+
+        AssertVerdict(!hasRestarted, fleet, lost: 0, TestFleet.Key(1));
+    }
+
     [Fact]
     public void A_primary_whose_commits_need_not_wait_may_have_lost_some_and_may_still_acknowledge()
     {

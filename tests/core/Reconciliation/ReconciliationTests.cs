@@ -263,6 +263,52 @@ public sealed class ReconciliationTests
         Assert.Equal(CommitOutcome.TimesOut, PlanFailover(fleet).Commits!.Outcome);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_replica_that_a_recovery_stopped_is_started_even_without_a_primary(bool isPrimaryLost)
+    {
+        var fleet = SemiSynchronous(replicas: 2).NoReceiver(2, 3).Invalid(isPrimaryLost ? [1] : []);
+        fleet.Desired = fleet.Desired with
+        {
+            Members = [.. fleet.Desired.Members.Select(entry => entry with { WasInterrupted = entry.Key.Port == 2 })],
+        };
+
+        var starts = DifferencesOf(fleet.Learn())
+            .Where(difference => difference is { Kind: DifferenceKind.GaveUp, Obstacle: "" });
+
+        Assert.Equal([2], starts.Select(difference => difference.Instance.Port));
+    }
+
+    [Fact]
+    public void An_operator_may_stop_an_interrupted_replica_once_it_has_run()
+    {
+        var fleet = SemiSynchronous(replicas: 2);
+        fleet.Desired = fleet.Desired with
+        {
+            Members = [.. fleet.Desired.Members.Select(entry => entry with { WasInterrupted = true })],
+        };
+
+        Assert.Empty(DifferencesOf(fleet.Learn().NoReceiver(2).Learn()));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_replica_that_its_restarted_source_does_not_list_is_reconnected(bool hasRestarted)
+    {
+        var fleet = TestFleet
+            .Oracle(1)
+            .Learn()
+            .Snapshot([1], s => s with { ReplicationClients = [] })
+            .Restarted(hasRestarted ? [1] : []);
+
+        Assert.Equal(
+            hasRestarted,
+            DifferencesOf(fleet).Any(difference => difference.Kind == DifferenceKind.StaleConnection)
+        );
+    }
+
     private static TestFleet SemiSynchronous(int replicas, ShortfallPolicy shortfall = ShortfallPolicy.Block)
     {
         var fleet = TestFleet.Oracle(replicas);

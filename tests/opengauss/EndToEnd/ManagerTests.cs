@@ -2,6 +2,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
 using Ham4Db.Functions.Common;
 using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Topologies.OpenGauss;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -30,6 +31,9 @@ public sealed class ManagerTests
         await using var other = new OtherManager(fleet, shunned: 2);
         await other.StartAsync();
         fleet.Topology.HoldFailovers(true);
+        // A manager that finds the standbys locked already does not begin, so the slower one gets time.
+        OpenGaussTopology.DelayLock(fleet.Topology.Nodes[1], seconds: 3);
+        OpenGaussTopology.DelayLock(fleet.Topology.Nodes[2], seconds: 3);
         // In order, so that both standbys have all of the log and either may be promoted.
         await fleet.Topology.Primary.StopAsync(Cancelled);
         await fleet.WaitForAsync("both recover, and one promotes", async () =>

@@ -194,13 +194,14 @@ public sealed class FailoverTests
     public async Task Two_primaries_made_by_hand_are_shown_and_nobody_is_promoted_beside_them()
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(new PostgreSqlTopologyOptions());
-        await fleet.Topology.Nodes[2].ExecuteAsync("SELECT pg_promote()", Cancelled);
+        // This standby keeps a standby of its own, so it has not just left the cluster.
+        await fleet.Topology.Nodes[1].ExecuteAsync("SELECT pg_promote()", Cancelled);
         await fleet.WaitForAsync("both are found to be primaries", async () =>
             (await fleet.Store.Clusters.ListAsync(Cancelled))[0]
                 .Findings.Where(f => f.Code == AnalysisCode.DuplicatePrimary)
                 .Select(f => f.Instance)
                 .Order()
-                .SequenceEqual(new[] { fleet.Key(0), fleet.Key(2) }.Order())
+                .SequenceEqual(new[] { fleet.Key(0), fleet.Key(1) }.Order())
         );
 
         fleet.Topology.Primary.Kill();
@@ -208,6 +209,24 @@ public sealed class FailoverTests
             (await fleet.StateAsync()).LastRecovery is { Status: RecoveryStatus.Failed, Successor: null } recovery
             && recovery.Errors.Any(e => e.Contains("Already writable as primary", StringComparison.Ordinal))
         );
-        Assert.True(await fleet.Topology.Nodes[1].QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
+        Assert.True(await fleet.Topology.Nodes[2].QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
+    }
+
+    [Fact]
+    public async Task A_standby_that_was_split_off_is_no_rival_and_does_not_prevent_a_failover()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(new PostgreSqlTopologyOptions());
+        await fleet.Topology.Nodes[2].ExecuteAsync("SELECT pg_promote()", Cancelled);
+        await fleet.WaitForAsync("it has departed, and no primary is a duplicate", async () =>
+            (await fleet.StateAsync()).Desired.Find(fleet.Key(2)) is { HasDeparted: true }
+            && (await fleet.Store.Clusters.ListAsync(Cancelled))[0]
+                .Findings.All(f => f.Code != AnalysisCode.DuplicatePrimary)
+        );
+
+        fleet.Topology.Primary.Kill();
+
+        await fleet.WaitForAsync("the remaining standby is promoted", async () =>
+            (await fleet.StateAsync()).LastRecovery?.Successor == fleet.Key(1)
+        );
     }
 }
