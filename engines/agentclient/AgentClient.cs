@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Grpc.Core;
 using Ham4Db.Core.Determinism;
 using Ham4Db.Core.Model;
@@ -14,7 +15,11 @@ namespace Ham4Db.Agents;
 /// <param name="options">Settings.</param>
 public sealed class AgentClient(AgentClientOptions options) : IDisposable
 {
+    // No manager counts this far, and the epoch has to stay exact in JSON.
+    private const ulong HighestEpoch = 1UL << 52;
+
     private readonly AgentChannels _channels = new(options);
+    private readonly ConcurrentDictionary<string, long> _epochs = new(StringComparer.Ordinal);
 
     /// <summary>Everything about the instance beside an agent, as it is now. That the database is down is an answer, not an exception.</summary>
     /// <param name="agent">The agent.</param>
@@ -301,7 +306,14 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
     public string NewId() => options.Random.NewId();
 
     /// <summary>Closes what is kept open towards an agent.</summary>
-    public void Forget(AgentAddress agent) => _channels.Forget(agent);
+    public void Forget(AgentAddress agent)
+    {
+        _channels.Forget(agent);
+        _epochs.TryRemove(agent.ToString(), out _);
+    }
+
+    /// <summary>The newest epoch that an agent had accepted when it last described its server; 0 if it has not.</summary>
+    public long EpochOf(AgentAddress agent) => _epochs.GetValueOrDefault(agent.ToString());
 
     /// <summary>Closes all connections.</summary>
     public void Dispose() => _channels.Dispose();
@@ -364,7 +376,12 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
         using var bound = new Deadline(timeout, options.Time, cancellationToken);
         try
         {
-            return await call(client, bound.Token);
+            var answer = await call(client, bound.Token);
+            if (answer is Instance { Epoch: < HighestEpoch } instance)
+            {
+                _epochs[agent.ToString()] = (long)instance.Epoch;
+            }
+            return answer;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

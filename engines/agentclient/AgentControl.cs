@@ -105,6 +105,9 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
         };
     }
 
+    /// <inheritdoc/>
+    public long EpochOf(InstanceKey key) => directory.Find(key) is { } agent ? client.EpochOf(agent) : 0;
+
     private ActRequest RequestFor(InstanceCommand command, ControlOrder order)
     {
         var role = order.Role switch

@@ -95,7 +95,8 @@ public sealed class OpenGaussEngine : IDatabaseEngine
             {
                 return new(false, null, failure);
             }
-            if (instance is { Fenced: true, Process: not { Alive: true } })
+            // One that somebody has started does not serve yet, and its agent stops it as soon as it does.
+            if (instance is { Fenced: true } and ({ Process: not { Alive: true } } or { Answers: false, State: State.Starting }))
             {
                 return new(
                     false,

@@ -140,6 +140,36 @@ public sealed class SharedStoreTests
     }
 
     [Fact]
+    public async Task A_switchover_succeeds_with_the_store_on_the_same_cluster()
+    {
+        await using var house = await House.StartAsync(store: null, count: 2);
+        await using var writer = new WriterProbe(house.FindPrimaryAsync);
+        await house.UntilAsync("rows are written", () => Task.FromResult(writer.Acknowledged.Count > 10));
+        var old = await house.PrimaryAsync();
+
+        await house.Managers[0].PostAsync($"api/v2/clusters/{old.Host}:{old.Port}/takeover", new { auto = true });
+
+        await house.UntilAsync("both managers report that the switchover has ended", async () =>
+            (await Task.WhenAll(house.Managers.Select(m => m.TryGetAsync("api/v2/recoveries")))).All(all =>
+                all?.EnumerateArray().ToList() is [var only] && only.GetProperty("status").GetString() != "running"
+            )
+        );
+        var recovery = Assert.Single(await house.RecoveriesAsync());
+        Assert.True(recovery.GetProperty("status").GetString() == "succeeded", await house.DescribeAsync());
+        await house.UntilWholeAsync();
+        var successor = await house.PrimaryAsync();
+        Assert.NotEqual(old, successor);
+        await house.UntilAsync("the timeline has the real steps in place of the intents", async () =>
+            $"{await house.AnyAsync($"api/v2/recoveries/{recovery.GetProperty("uid")}")}" is var timeline
+            && timeline.Contains("reset replication", StringComparison.Ordinal)
+            && !timeline.Contains("in advance", StringComparison.Ordinal)
+        );
+        await writer.StopAsync();
+        Assert.Empty(await writer.VerifyNoneLostAsync(successor, Cancelled));
+        Assert.Equal(1, house.MostWritable);
+    }
+
+    [Fact]
     public async Task A_manager_that_is_cut_off_from_the_databases_or_from_the_store_leaves_the_next_failover_to_the_others()
     {
         Assert.Null(await TopologyNetwork.WhyUnavailableAsync(Cancelled));

@@ -37,8 +37,7 @@ internal sealed class LeaseGuard(
     private bool MayResume => lease.Holds && !lease.IsReplaced;
 
     // The fence keeps openGauss from running as a primary, and its rejoin starts it before a manager disowns it.
-    private bool IsFencedAndDown =>
-        database is { CanFence: true, CanDemote: false } && desk.State.FenceReason is not null && !Server.Alive;
+    private bool IsFenced => database is { CanFence: true, CanDemote: false } && desk.State.FenceReason is not null;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -115,7 +114,7 @@ internal sealed class LeaseGuard(
     private bool MayWrite(DatabaseProcess server) =>
         server.Alive
         && server.Pid != _readerPid
-        && (server.Pid == lease.State.WriterPid || !database.StartsReadOnly(server.Pid));
+        && (server.Pid == lease.State.WriterPid || !(IsFenced || database.StartsReadOnly(server.Pid)));
 
     private async Task ObserveAsync(CancellationToken cancellationToken)
     {
@@ -150,7 +149,7 @@ internal sealed class LeaseGuard(
     {
         try
         {
-            if (lease.IsRequired && IsFencedAndDown)
+            if (lease.IsRequired && IsFenced && !Server.Alive)
             {
                 lease.Change(state => state with { Witnesses = [], IsSuspended = false });
             }

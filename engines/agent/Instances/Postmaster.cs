@@ -34,9 +34,9 @@ internal sealed record Postmaster(DatabaseProcess Process, long? StartedUnixSeco
             // To take a living server for a dead one is the worse mistake.
             return new(new DatabaseProcess { Alive = true, State = "?" }, null, null, null);
         }
-        catch (IOException)
+        catch (IOException exception)
         {
-            return new(new DatabaseProcess(), null, null, null);
+            return new(new DatabaseProcess { WasShutDown = exception is FileNotFoundException }, null, null, null);
         }
 
         var pid = (int)(Number(lines, 0) ?? 0);

@@ -61,7 +61,8 @@ public static class OlderState
         // The replicas of a writable primary can have transactions that it is still committing.
         return primary.LostAtRestart.Length > 0
             || (now.IsReadOnly && Lost(now, replicas.SelectMany(SetsOf)).Length > 0)
-            || replicas.Exists(replica => IsBehind(now, replica, startedBehind && IsCutOff(replica)));
+            || replicas.Exists(replica => IsBehind(now, replica, startedBehind && IsCutOff(replica)))
+            || replicas.Exists(replica => HasMoreThanFenced(now, replica));
 
         static bool IsCutOff(InstanceSnapshot replica) =>
             replica.Replication?.Receiver == ReplicationThreadState.Stopped;
@@ -169,6 +170,15 @@ public static class OlderState
         && own.End > (ulong)old.StartPosition.Position
             ? $"{own.Timeline}:{WalSet.Position((ulong)old.StartPosition.Position)}-{WalSet.Position(own.End)}"
             : "";
+
+    // A fenced primary starts in recovery and writes nothing, so the end of its WAL is all that it came back with.
+    static bool HasMoreThanFenced(InstanceSnapshot primary, InstanceSnapshot standby) =>
+        primary is { Key.Engine: DatabaseEngine.PostgreSql, Replication: null, IsSuperReadOnly: true }
+        && GtidSet.TryParse(primary.GtidKind, primary.ExecutedGtidSet, out var held)
+        && GtidSet.TryParse(standby.GtidKind, standby.Replication?.RetrievedGtidSet ?? "", out var retrieved)
+        && (held, retrieved) is (WalSet { End: > 0 } own, WalSet received)
+        && received.Timeline == own.Timeline
+        && received.End > own.End + ShutdownRecord;
 
     // Uptimes come in whole seconds.
     static bool MayHaveStartedBefore(InstanceSnapshot standby, InstanceSnapshot primary) =>

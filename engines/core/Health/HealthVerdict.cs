@@ -189,10 +189,20 @@ public static class HealthVerdict
         foreach (var finding in problems.DistinctBy(finding => finding.Code))
         {
             var runbook = $"ham4db runbook {FailureAnalysis.LegacyName(finding.Code)}";
-            yield return new(HealthCode.PrimaryProblem, HealthState.Degraded, finding.Description, runbook);
+            yield return new(HealthCode.PrimaryProblem, HealthState.Degraded, Describe(finding, findings), runbook);
         }
 
-        if (findings.Exists(finding => finding.Warnings.Count > 0))
+        var errant = topology.Members.Values.Where(HasErrantTransactions).Select(member => member.Key).ToList();
+        if (errant.Count > 0 && findings.Exists(finding => finding.Warnings.Contains(StructureWarning.ErrantGtid)))
+        {
+            yield return new(
+                HealthCode.TopologyWarning,
+                HealthState.AtRisk,
+                $"These replicas have transactions that their source lacks: {string.Join(", ", errant)}.",
+                $"ham4db errant {errant[0]}"
+            );
+        }
+        else if (findings.Exists(finding => finding.Warnings.Count > 0))
         {
             yield return new(
                 HealthCode.TopologyWarning,
@@ -201,6 +211,20 @@ public static class HealthVerdict
                 $"ham4db analysis {topology.ClusterId}"
             );
         }
+    }
+
+    private static bool HasErrantTransactions(ClusterMember member) =>
+        member is { IsDemoted: false, ErrantGtidSet.Length: > 0 } && !MemberHealth.IsExcused(member);
+
+    private static string Describe(Finding finding, List<Finding> findings)
+    {
+        if (finding.Code != AnalysisCode.DuplicatePrimary)
+        {
+            return finding.Description;
+        }
+
+        var writers = findings.Where(other => other.Code == finding.Code).Select(other => other.Instance);
+        return $"{finding.Description} These servers accept writes: {string.Join(", ", writers)}.";
     }
 
     private static IEnumerable<HealthReason> OfFailover(HealthFacts facts)

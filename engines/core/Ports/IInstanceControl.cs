@@ -16,6 +16,9 @@ public interface IInstanceControl
     /// <param name="cancellationToken">Gives up; what was begun goes on.</param>
     Task RunAsync(InstanceKey key, InstanceCommand command, ControlOrder order, CancellationToken cancellationToken);
 
+    /// <summary>The epoch below which the agent of an instance is known to refuse orders. It makes no call.</summary>
+    long EpochOf(InstanceKey key);
+
     /// <summary>The file systems of an instance's data and logs; empty if it has no agent that reports them.</summary>
     Task<IReadOnlyList<DiskUsage>> ReadDisksAsync(InstanceKey key, CancellationToken cancellationToken);
 

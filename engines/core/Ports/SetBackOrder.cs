@@ -9,6 +9,9 @@ public sealed record SetBackOrder(string Uid, long Epoch, string Reason)
     /// <summary>A person has said that what the instance alone has may be discarded.</summary>
     public bool IsApproved { get; init; }
 
+    /// <summary>Every commit of the instance waited for a standby, so no client has seen those succeed that only it has.</summary>
+    public bool CommitsWaited { get; init; }
+
     /// <summary>An earlier rejoin left a standby that cannot catch up.</summary>
     public bool NeedsFullCopy { get; init; }
 

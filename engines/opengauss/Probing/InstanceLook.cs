@@ -155,9 +155,7 @@ internal sealed class InstanceLook(
                 ProbeFailureKind.Refused,
                 $"{key} is down, according to its agent: {AgentStatus.Describe(instance)}."
             )
-            {
-                IsDown = true,
-            },
+            { IsDown = true, IsRestarting = instance.Process?.WasShutDown == true, },
             { Answers: false, LoginProblem.Length: > 0 } => new(
                 ProbeFailureKind.AccessDenied,
                 $"{key}: {AgentStatus.Clean(instance.LoginProblem)}"

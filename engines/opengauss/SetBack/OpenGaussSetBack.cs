@@ -54,7 +54,7 @@ internal sealed class OpenGaussSetBack(
         }
         var state = AgentStatus.DescribeState(await DescribeAsync(old.Key, cancellationToken));
         await StopAsync(old.Key, order, cancellationToken);
-        if (options.RebuildsOldPrimary)
+        if (MayRebuild(order))
         {
             Log.Rebuilding(logger, old.Key, successor.Key, state);
         }
@@ -64,7 +64,7 @@ internal sealed class OpenGaussSetBack(
             $"it cannot replicate with its present data ({state}), and its unreplicated transactions cannot be counted"
         )
         {
-            AreExpendable = options.RebuildsOldPrimary,
+            AreExpendable = MayRebuild(order),
         };
     }
 
@@ -94,7 +94,7 @@ internal sealed class OpenGaussSetBack(
         }
 
         // It followed with the data that it has, and was not yet known to have nothing of its own: it is looked at again.
-        if (!instance.HalfBuilt && !order.IsApproved && !options.RebuildsOldPrimary)
+        if (!instance.HalfBuilt && !order.IsApproved && !MayRebuild(order))
         {
             throw new InstanceOperationException(
                 $"{key} no longer replicates from {source}: {AgentStatus.DescribeState(instance)}."
@@ -121,6 +121,8 @@ internal sealed class OpenGaussSetBack(
     /// <inheritdoc/>
     /// <remarks>One that is fenced may run as a standby to see whether it follows; it is not one yet.</remarks>
     protected override bool IsStandby(Instance instance) => AgentStatus.IsStandby(instance) && !instance.Fenced;
+
+    private bool MayRebuild(SetBackOrder order) => options.RebuildsOldPrimary || order.CommitsWaited;
 
     // That a program could not start it is no more than a sign that it cannot. That the agent refused, as when it works for another manager, is none.
     private async Task<bool> FollowsAsItIsAsync(

@@ -26,11 +26,13 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     private readonly Action<Exception> _trouble;
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _gate = new(1, 1);
+    private readonly SemaphoreSlim _copying = new(1, 1);
     private readonly Task _following;
     private volatile ITableStore? _shared;
     private volatile StoreNotice? _detached;
     private long _answeredAt;
     private long _generation;
+    private int _absences;
 
     /// <summary>Opens the shared store, or begins with the copy where that cannot be reached and there is one.</summary>
     /// <param name="open">Opens the shared store, which must tell its changes at once.</param>
@@ -164,8 +166,38 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         await CloseAsync(_local);
         _copy.Dispose();
         _gate.Dispose();
+        _copying.Dispose();
         _stop.Dispose();
     }
+
+    /// <summary>Whether the shared store is in use, and is on a server.</summary>
+    /// <exception cref="StoreUnavailableException">The store cannot be asked.</exception>
+    public async Task<bool> IsOnAsync(ServerMark mark, CancellationToken ct) =>
+        _detached is null && _shared is SqlTableStore sql && await sql.IsOnAsync(mark, ct);
+
+    /// <summary>Brings the copy up to date, and uses it until <see cref="Return"/> is called.</summary>
+    /// <exception cref="StoreUnavailableException">The copy could not be brought up to date.</exception>
+    public async Task LeaveAsync(string reason)
+    {
+        if (_detached is null)
+        {
+            await CopyAsync();
+        }
+
+        Interlocked.Increment(ref _absences);
+        try
+        {
+            await DetachAsync(reason);
+        }
+        catch
+        {
+            Return();
+            throw;
+        }
+    }
+
+    /// <summary>Ends one <see cref="LeaveAsync"/>. The changes are merged as soon as the shared store answers.</summary>
+    public void Return() => Interlocked.Decrement(ref _absences);
 
     private static ValueTask CloseAsync(ITableStore? store) => (store as IAsyncDisposable)?.DisposeAsync() ?? default;
 
@@ -244,24 +276,29 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         {
             return false;
         }
+        await DetachAsync(exception.Message);
+        return true;
+    }
+
+    private async Task DetachAsync(string reason)
+    {
+        var notice = new StoreNotice(_time.GetUtcNow(), reason);
         await _gate.WaitAsync();
         try
         {
             if (_detached is not null)
             {
-                return true;
+                return;
             }
             await _copy.WriteNotedAsync();
             Interlocked.Increment(ref _generation);
-            _detached = new StoreNotice(_time.GetUtcNow(), exception.Message);
+            _detached = notice;
         }
         finally
         {
             _gate.Release();
         }
-
-        _tell(_detached);
-        return true;
+        _tell(notice);
     }
 
     private async Task FollowAsync()
@@ -271,13 +308,13 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
             var pause = Pause;
             try
             {
-                if (_detached is not null)
-                {
-                    await AttachAsync();
-                }
-                else
+                if (_detached is null)
                 {
                     await CopyAsync();
+                }
+                else if (Volatile.Read(ref _absences) == 0)
+                {
+                    await AttachAsync();
                 }
             }
             catch (Exception exception) when (exception is StoreUnavailableException or OperationCanceledException)
@@ -298,9 +335,17 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     private async Task CopyAsync()
     {
-        var began = _time.GetTimestamp();
-        await _copy.FollowAsync(_shared!, _stop.Token);
-        Volatile.Write(ref _answeredAt, began);
+        await _copying.WaitAsync(_stop.Token);
+        try
+        {
+            var began = _time.GetTimestamp();
+            await _copy.FollowAsync(_shared!, _stop.Token);
+            Volatile.Write(ref _answeredAt, began);
+        }
+        finally
+        {
+            _copying.Release();
+        }
     }
 
     // What was read before the store was lost must not take the place of what has been decided since.

@@ -90,6 +90,9 @@ internal sealed class MySqlDialect : SqlDialect
     public override async Task<bool> IsOneByOneAsync(DbConnection connection) =>
         await IsGaleraAsync((MySqlConnection)connection, CancellationToken.None);
 
+    public override SqlText FindMark(ServerMark mark) =>
+        new SqlText("SELECT 1 FROM DUAL WHERE IS_USED_LOCK(").Value(mark.HeldLock).Add(") IS NOT NULL");
+
     public override void After(SqlText sql, string partition, string row) =>
         sql.Add("((partition_key = ")
             .Value(partition)

@@ -86,6 +86,9 @@ internal sealed class PostgreSqlDialect : SqlDialect
             : "it holds a database that is not encoded as UTF8, which the store needs";
     }
 
+    public override SqlText FindMark(ServerMark mark) =>
+        new SqlText("SELECT 1 FROM pg_control_system() WHERE system_identifier::text = ").Value(mark.SystemIdentifier);
+
     public override void After(SqlText sql, string partition, string row) =>
         sql.Add("(partition_key, row_key) > (").Value(partition).Add(", ").Value(row).Add(")");
 

@@ -47,6 +47,9 @@ internal abstract class SqlDialect
     /// <summary>Makes the schema that the address names.</summary>
     public abstract Task MakeSchemaAsync(StoreAddress address, StoreHost host, CancellationToken ct);
 
+    /// <summary>A query that returns a row only on the marked server.</summary>
+    public abstract SqlText FindMark(ServerMark mark);
+
     /// <summary>Why a server that answers cannot be used; null if it can.</summary>
     public virtual Task<string?> ObjectionAsync(DbConnection connection, CancellationToken ct) =>
         Task.FromResult<string?>(null);

@@ -116,6 +116,14 @@ public sealed class SqlTableStore : ITableStore, IChangeFeed, ITableCatalogue, I
         );
     }
 
+    /// <summary>Whether the store is on a server.</summary>
+    /// <exception cref="StoreUnavailableException">The store cannot be asked.</exception>
+    public Task<bool> IsOnAsync(ServerMark mark, CancellationToken ct)
+    {
+        ObjectDisposedException.ThrowIf(closed, this);
+        return reader.ReadAsync(dialect.FindMark(mark), (_, data, _) => data.ReadAsync(), ct);
+    }
+
     /// <summary>Finishes the writes that wait, then closes the connections.</summary>
     public async ValueTask DisposeAsync()
     {

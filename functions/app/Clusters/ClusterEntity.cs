@@ -123,7 +123,7 @@ public sealed partial class ClusterEntity(
     /// <summary>Ends a recovery that its orchestration left open when it ended. One of another deployment stays as it is: its orchestration is not known here.</summary>
     public async Task AbandonRecovery(string uid)
     {
-        if (uid != State.Uid)
+        if (uid != State.Uid && !store.IsPrivate)
         {
             return;
         }

@@ -10,11 +10,15 @@ public sealed record SetDesiredState(DesiredState Desired, long Epoch)
     /// <summary>The term as it was observed; null leaves it as it is.</summary>
     public Term? Term { get; init; }
 
+    /// <summary>The newest epoch of the cluster's agents. A new or restored store is behind it, and catches up.</summary>
+    public long AgentEpoch { get; init; }
+
     /// <summary>The decisions after the change. Another server that was seen as the primary ends any doubt about the role.</summary>
     public ClusterState ApplyTo(ClusterState state) =>
         state with
         {
             Desired = Desired with { Revision = Desired.Revision + 1 },
+            Epoch = Math.Max(state.Epoch, AgentEpoch),
             Term = Term ?? state.Term,
             Unsettled = Term is null || Term.Key == state.Term?.Key ? state.Unsettled : null,
         };

@@ -151,6 +151,7 @@ public sealed class TopologyReader(
                     UsesPseudoGtid = snapshot.UsesPseudoGtid || member.Snapshot.UsesPseudoGtid,
                     ScheduledEvents = KnownEvent.Merge(member.Snapshot.ScheduledEvents, snapshot.ScheduledEvents),
                     ServerNumber = OwnNumber(member.Snapshot, snapshot),
+ SemiSync = IsFencedPrimary(member.Snapshot, snapshot) ? member.Snapshot.SemiSync : snapshot.SemiSync,
                 },
                 IsLastCheckValid = true,
                 IsLastCheckPartial = false,
@@ -183,6 +184,10 @@ public sealed class TopologyReader(
                 RefusesConnections = outcome.Failure.Kind == ProbeFailureKind.Refused,
                 IsSilent = outcome.Failure.Kind is ProbeFailureKind.Timeout or ProbeFailureKind.UnknownHost,
             };
+
+    // A fenced openGauss is down and shows no settings, but whether its commits waited still decides what is lost.
+    private static bool IsFencedPrimary(InstanceSnapshot before, InstanceSnapshot now) =>
+        !before.IsReplica && now is { Condition.State: ServerState.Fenced, SemiSync.SourceEnabled: false };
 
     // The process that gave it another for a while may have died, or be another than this.
     private static long OwnNumber(InstanceSnapshot before, InstanceSnapshot now) =>
@@ -276,6 +281,7 @@ public sealed class TopologyReader(
         {
             Snapshot = TermView.Granted(member, members, state),
             IsRebuilding = isRebuilding,
+            HasDeparted = state.Desired.Find(member.Key) is { HasDeparted: true },
             InMaintenance = isRebuilding || state.Maintenance.GetValueOrDefault(row)?.IsActive(now) == true,
             Downtime = state.Downtimes.TryGetValue(row, out var downtime) && downtime.EndsAt > now ? downtime : null,
             PromotionRule = registered ?? member.Snapshot.DetectedPromotionRule ?? PromotionRule.Neutral,

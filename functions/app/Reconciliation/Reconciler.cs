@@ -26,6 +26,7 @@ public sealed class Reconciler(
     Rebuilds rebuilds,
     LostAcknowledgments acknowledgments,
     WriteFence fence,
+    EngineRegistry engines,
     StartThrottle starts,
     GlobalSwitchCache globalSwitch,
     Ham4DbOptions options,
@@ -34,6 +35,9 @@ public sealed class Reconciler(
 )
 {
     private static readonly TimeSpan StoreAgain = TimeSpan.FromMilliseconds(500);
+
+    // A replica that connects between two probes of one round looks as if its source did not know it.
+    private static readonly TimeSpan SecondLook = TimeSpan.FromMilliseconds(500);
 
     private readonly RepairSchedule _schedule = new(time);
     private DateTimeOffset? _withdrawnFor;
@@ -56,9 +60,11 @@ public sealed class Reconciler(
         await rebuilds.RunAsync(topology, client, cancellationToken);
         var isStored = ReferenceEquals(topology.Desired, cluster.State.Desired);
         var term = await LearnTermAsync(record, topology, cancellationToken);
-        if ((!isStored || term != cluster.State.Term) && starts.May("desired", StoreAgain))
+        var agentEpoch = topology.Members.Keys.Max(key => engines.For(key).Control?.EpochOf(key)) ?? 0;
+        var hasLearned = !isStored || term != cluster.State.Term || agentEpoch > cluster.State.Epoch;
+        if (hasLearned && starts.May("desired", StoreAgain))
         {
-            var change = new SetDesiredState(topology.Desired, cluster.State.Epoch) { Term = term };
+            var change = new SetDesiredState(topology.Desired, cluster.State.Epoch) { Term = term, AgentEpoch = agentEpoch };
             await cluster.SignalAsync(client, ClusterOperations.SetDesiredState, change, cancellationToken);
         }
 
@@ -152,6 +158,12 @@ public sealed class Reconciler(
         // A replica that restarts within the tolerance costs no durability.
         var isShortfall = difference.Kind == DifferenceKind.Shortfall;
         var delay = isShortfall ? Policies.ForGate(options, topology, isWithoutStore: false).Tolerance : TimeSpan.Zero;
+        if (difference.Kind == DifferenceKind.StaleConnection && _schedule.IsNew(difference))
+        {
+            delay = SecondLook;
+            LookAgain();
+        }
+
         if (
             cluster.State.ActiveOperation is not null
             || (isShortfall && !isStored)
@@ -163,6 +175,14 @@ public sealed class Reconciler(
 
         var concernsDurability = difference.Kind is DifferenceKind.Durability or DifferenceKind.NotAcknowledging;
         return await IsAutomaticAsync(difference.Instance, concernsDurability, topology, cancellationToken);
+    }
+
+    private void LookAgain()
+    {
+        foreach (var instance in cluster.Instances.Values)
+        {
+            instance.LookAgain(time.GetSteadyNow());
+        }
     }
 
     private async Task<bool> IsAutomaticAsync(

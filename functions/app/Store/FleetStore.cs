@@ -64,7 +64,13 @@ public sealed class FleetStore
     public TimeProvider Time { get; }
 
     /// <summary>Since when the store that managers share cannot be reached, and a copy is used (UTC); null while it can.</summary>
-    public DateTimeOffset? DetachedSince => (_store as DetachableTableStore)?.Detached?.At;
+    public DateTimeOffset? DetachedSince => Shared?.Detached?.At;
+
+    /// <summary>Whether no other deployment can use this store, so that all stored work is this manager's.</summary>
+    public bool IsPrivate => _store is IChangeFeed { IsImmediate: true } and not DetachableTableStore;
+
+    /// <summary>The store that managers share, if it has a local copy; otherwise null.</summary>
+    public DetachableTableStore? Shared => _store as DetachableTableStore;
 
     /// <summary>Longest pause between heartbeats of a cluster in which nothing changes: none in a local store, where writes cost next to nothing.</summary>
     public TimeSpan HeartbeatInterval { get; }

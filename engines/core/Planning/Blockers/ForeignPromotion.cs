@@ -24,7 +24,7 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
             .Steps.Where(s => s.Kind == PlanStepKind.Repoint && !own.Contains(s.Target))
             .Select(s => topology.Members.GetValueOrDefault(s.Target))
             .FirstOrDefault(m =>
-                m is { IsLastCheckValid: true, Snapshot.IsReplica: false }
+                m is { IsLastCheckValid: true, HasDeparted: false, Snapshot.IsReplica: false }
                 && (!m.Snapshot.IsReadOnly || plan.Kind == RecoveryKind.PlannedTakeover)
             );
         return promoted is null
@@ -47,7 +47,7 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
     )
     {
         var seen = topology
-            .Members.Values.Where(m => m.IsLastCheckValid && m.Key != old && !own.Contains(m.Key))
+            .Members.Values.Where(m => m is { IsLastCheckValid: true, HasDeparted: false } && m.Key != old && !own.Contains(m.Key))
             .ToList();
         if (
             seen.Find(m =>

@@ -32,6 +32,9 @@ sealed class Acknowledgers
 
     bool NamesStandbys => _primary.SemiSync.SynchronousStandbyNames.Length > 0;
 
+    // The snapshot of a fenced openGauss is newer than its last commit, and lists no clients.
+    bool IsFenced => _primary.Condition?.State == ServerState.Fenced;
+
     bool MayForgetAtRestart => _primary.Key.Engine == DatabaseEngine.MySql || !_primary.SemiSync.IsLossless;
 
     IReadOnlyList<ReplicationClient> Clients => _primary.ReplicationClients ?? [];
@@ -85,7 +88,7 @@ sealed class Acknowledgers
 
     // The times only add suspects: a replica that ran after the primary's last report may have connected since.
     bool MayHaveAcknowledged(ClusterMember member) =>
-        IsWaitedFor(member) && (IsListed(member) || member.Snapshot.SeenAt + ProbeRound >= _primary.SeenAt);
+        IsWaitedFor(member) && (IsFenced || IsListed(member) || member.Snapshot.SeenAt + ProbeRound >= _primary.SeenAt);
 
     bool IsWaitedFor(ClusterMember member) =>
         NamesStandbys

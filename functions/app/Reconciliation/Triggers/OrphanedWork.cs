@@ -64,13 +64,11 @@ public sealed class OrphanedWork(
         {
             return;
         }
-        if (
-            await client.GetInstanceAsync(
-                RecoverCluster.InstanceId(cluster.Id, cluster.State.Generation),
-                cancellation: cancellationToken
-            )
-            is not { IsCompleted: true }
-        )
+        var id = RecoverCluster.InstanceId(cluster.Id, cluster.State.Generation);
+        var orchestration = await client.GetInstanceAsync(id, cancellation: cancellationToken);
+
+        // A store that was restored without its runtime names a recovery of which no orchestration exists.
+        if (!(orchestration?.IsCompleted ?? store.IsPrivate))
         {
             return;
         }

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.History;
@@ -152,8 +153,10 @@ public sealed class UndoFailover(
         };
     }
 
+    // A stale primary that was writable when the recovery began gets back what it had. One that was read-only stays so.
     private static bool IsStale(RecoveryStepInput input, ClusterTopology topology, ClusterMember old) =>
-        !input.Request.ReplacesLiving && OlderState.HasLostTransactions(topology, old, input.Request.Process);
+        input.Request is { ReplacesLiving: false } or { Code: AnalysisCode.OutdatedPrimary, FollowsRestart: true }
+        && OlderState.HasLostTransactions(topology, old, input.Request.Process);
 
     private static bool IsStranded(ClusterTopology topology, InstanceKey candidate) =>
         topology.Members.GetValueOrDefault(candidate)

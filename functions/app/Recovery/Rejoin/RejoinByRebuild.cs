@@ -56,6 +56,7 @@ public sealed class RejoinByRebuild(
         {
             IsApproved = isApproved,
             StartedBehind = startedBehind,
+ CommitsWaited = demotion.WasLossless && ClusterTopology.CommitsWait(old) && !old.SemiSync.GoesOnAlone,
             Server = new(key, old, IsRunning: false),
         };
         var errant = ErrantOf(old, successor, demotion, startedBehind);

@@ -107,7 +107,8 @@ public sealed class SwitchPrimary(
 
         await claim.TakenAsync();
         var siblings = new SiblingMoves(replicas, input.Ticket, input.Plan!, time, cancellationToken);
-        var switchover = new Switchover(input, candidate, siblings, claim);
+        using var hostedStore = new HostedStore(store, input, time);
+        var switchover = new Switchover(input, candidate, siblings, claim, hostedStore);
         var result = PromotionResult.Promoted;
         RepointResult moved;
         try
@@ -163,7 +164,9 @@ public sealed class SwitchPrimary(
         await Task.WhenAny(moving, Task.Delay(SiblingPatience, time, cancellationToken));
         try
         {
-            return moving.IsCompleted ? null : await rejoin.AfterSwitchoverAsync(switchover.Input, cancellationToken);
+            // The merge into a store on this cluster is a commit too, and would hold up a later rejoin.
+            var canWait = moving.IsCompleted && !switchover.Store.IsLeft;
+            return canWait ? null : await rejoin.AfterSwitchoverAsync(switchover.Input, cancellationToken);
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
@@ -194,6 +197,7 @@ public sealed class SwitchPrimary(
             await catchUp.RunAsync(switchover, old.Session, cancellationToken);
         }
 
+        await switchover.Store.LocateAsync(old, cancellationToken);
         await switchover.Claim.EnsureAsync(cancellationToken);
         InstanceSnapshot final;
         InstanceSnapshot? replayed;

@@ -12,7 +12,8 @@ internal sealed record Switchover(
     RecoveryStepInput Input,
     FencedSession Candidate,
     SiblingMoves Siblings,
-    PrimaryClaim Claim
+    PrimaryClaim Claim,
+    HostedStore Store
 )
 {
     public FencingToken Ticket => Input.Ticket;

@@ -61,7 +61,9 @@ public sealed class WriteStop(
     )
     {
         var held = await routers.HoldAsync(switchover.Ticket, switchover.Budget, cancellationToken);
-        var left = (switchover.Budget * ShareOfBudget) - held;
+        var leaving = time.GetTimestamp();
+        await switchover.Store.LeaveAsync(cancellationToken);
+        var left = (switchover.Budget * ShareOfBudget) - held - time.GetElapsedTime(leaving);
         using var budget = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(budget.Token, cancellationToken);
         var overdue = $"{old.Key} did not stop its writes";

@@ -12,10 +12,14 @@ public sealed class StepRepository(ITableStore store)
     public Task SaveAsync(RecoveryStepRecord step, CancellationToken cancellationToken) =>
         _recoverySteps.UpsertAsync(
             step.Uid,
-            FleetTables.Rising(step.StartedAt, $"{step.Step}-{step.Target}"),
+            KeyOf(step),
             step,
             cancellationToken
         );
+
+    /// <summary>Removes a step that was recorded in advance.</summary>
+    public Task RemoveAsync(RecoveryStepRecord step, CancellationToken cancellationToken) =>
+        _recoverySteps.RemoveAsync(step.Uid, KeyOf(step), cancellationToken);
 
     /// <summary>Steps of a recovery, in order.</summary>
     public Task<List<RecoveryStepRecord>> ListAsync(string uid, CancellationToken cancellationToken) =>
@@ -59,4 +63,6 @@ public sealed class StepRepository(ITableStore store)
 
         return removed;
     }
+
+    private static string KeyOf(RecoveryStepRecord step) => FleetTables.Rising(step.StartedAt, $"{step.Step}-{step.Target}");
 }
