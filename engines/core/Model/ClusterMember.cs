@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Ham4Db.Core.Model;
 
 /// <summary>An instance as the cluster knows it: its last good snapshot and how the latest probes went.</summary>
@@ -47,6 +49,14 @@ public sealed record ClusterMember : StoredRecord
 
     /// <summary>A rebuild is running on it, which also counts as maintenance.</summary>
     public bool IsRebuilding { get; init; }
+
+    /// <summary>A running rebuild gets its copy from it.</summary>
+    [JsonIgnore]
+    public bool IsDonor { get; init; }
+
+    /// <summary>It is the primary of a protected term, so each of its commits has waited for a replica.</summary>
+    [JsonIgnore]
+    public bool HoldsProtectedTerm { get; init; }
 
     /// <summary>Promotion rule in force: registered, else detected, else neutral.</summary>
     public PromotionRule PromotionRule { get; init; } = PromotionRule.Neutral;

@@ -12,6 +12,9 @@ public sealed record SetBackOrder(string Uid, long Epoch, string Reason)
     /// <summary>Every commit of the instance waited for a standby, so no client has seen those succeed that only it has.</summary>
     public bool CommitsWaited { get; init; }
 
+    /// <summary>The instance was found to have transactions of its own, which may be discarded.</summary>
+    public bool DiscardsOwn { get; init; }
+
     /// <summary>An earlier rejoin left a standby that cannot catch up.</summary>
     public bool NeedsFullCopy { get; init; }
 

@@ -10,11 +10,13 @@ public static class RebuildRules
 {
     private const int MostDonorLagSeconds = 30;
 
-    /// <summary>The primary if it answers and accepts writes; otherwise null.</summary>
+    /// <summary>The primary if it answers, and accepts writes or is paused for a copy; otherwise null.</summary>
     public static ClusterMember? WorkingPrimary(ClusterTopology topology) =>
-        topology.Primary is { IsLastCheckValid: true, IsDemoted: false, Snapshot.IsReadOnly: false } primary
-            ? primary
-            : null;
+        topology.Primary is { IsLastCheckValid: true, IsDemoted: false } primary && (!primary.Snapshot.IsReadOnly || IsPausedForCopy(primary)) ? primary : null;
+
+    /// <summary>Whether a primary's writes are stopped so that it can be copied, and return once a replica follows it.</summary>
+    public static bool IsPausedForCopy(ClusterMember primary) =>
+        primary is { IsDonor: true, RestartedReadOnly: true, LostAtRestart.Length: 0 };
 
     /// <summary>Why the cluster cannot do without a server and its data now.</summary>
     public static IEnumerable<string> WhyNeeded(ClusterTopology topology, InstanceKey key)

@@ -35,4 +35,7 @@ public enum DifferenceKind
 
     /// <summary>A former primary is not a replica yet.</summary>
     FormerPrimary,
+
+    /// <summary>The primary cannot be copied while its commits wait, and they wait for the replica that needs the copy.</summary>
+    BlockedCopy,
 }

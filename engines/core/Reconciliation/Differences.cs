@@ -60,6 +60,11 @@ public static class Differences
         {
             differences.Add(durability.Difference);
         }
+        if (BlocksItsCopy(topology, primary))
+        {
+            var description = $"{primary.Key} cannot be copied while its commits wait, and no replica acknowledges them.";
+            differences.Add(new(primary.Key, DifferenceKind.BlockedCopy, description));
+        }
 
         return
         [
@@ -73,6 +78,12 @@ public static class Differences
             ),
         ];
     }
+
+    // The clone plugin and mariadb-backup both wait for the commits that have begun.
+    private static bool BlocksItsCopy(ClusterTopology topology, ClusterMember primary) =>
+        primary is { IsDonor: true, Key.Engine: DatabaseEngine.MySql, Snapshot.IsReadOnly: false }
+        && primary.Snapshot.SemiSync is { SourceActive: true, ConnectedReplicas: 0, GoesOnAlone: false }
+        && topology.Desired.Durability is { Acknowledgers: > 0, WhenTooFew: ShortfallPolicy.Block };
 
     private static string? WhyReserved(ClusterMember member) =>
         member is { InMaintenance: true } or { Downtime.Reason: not Downtime.LostInRecovery }

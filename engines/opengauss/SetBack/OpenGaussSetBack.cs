@@ -52,9 +52,18 @@ internal sealed class OpenGaussSetBack(
         {
             return new OwnTransactions(0, AreBeforeRestart: true, "the new primary has all of its WAL");
         }
-        var state = AgentStatus.DescribeState(await DescribeAsync(old.Key, cancellationToken));
+        var instance = await DescribeAsync(old.Key, cancellationToken);
+        var state = AgentStatus.DescribeState(instance);
+
+        // A standby that has merely lost the new primary may have acknowledged its last commits.
+        var isExpendable = options.RebuildsOldPrimary || (order.CommitsWaited && HasDiverged(instance));
+        if (FollowsAnother(old.Key, instance, successor.Key) || (order.CommitsWaited && !isExpendable))
+        {
+            throw new InstanceOperationException($"{old.Key} does not replicate from {successor.Key}: {state}.");
+        }
+
         await StopAsync(old.Key, order, cancellationToken);
-        if (MayRebuild(order))
+        if (isExpendable)
         {
             Log.Rebuilding(logger, old.Key, successor.Key, state);
         }
@@ -64,7 +73,7 @@ internal sealed class OpenGaussSetBack(
             $"it cannot replicate with its present data ({state}), and its unreplicated transactions cannot be counted"
         )
         {
-            AreExpendable = MayRebuild(order),
+            AreExpendable = isExpendable,
         };
     }
 
@@ -94,7 +103,7 @@ internal sealed class OpenGaussSetBack(
         }
 
         // It followed with the data that it has, and was not yet known to have nothing of its own: it is looked at again.
-        if (!instance.HalfBuilt && !order.IsApproved && !MayRebuild(order))
+        if (!instance.HalfBuilt && order is { IsApproved: false, DiscardsOwn: false } && !options.RebuildsOldPrimary)
         {
             throw new InstanceOperationException(
                 $"{key} no longer replicates from {source}: {AgentStatus.DescribeState(instance)}."
@@ -102,7 +111,7 @@ internal sealed class OpenGaussSetBack(
         }
         var warnings = await base.FollowAsync(key, source, order, limit, cancellationToken);
         if (
-            !await look.UntilAsync(key, now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken)
+            !await look.UntilAsync(key, now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken, now => FollowsAnother(key, now, source))
         )
         {
             throw new InstanceOperationException(
@@ -122,7 +131,14 @@ internal sealed class OpenGaussSetBack(
     /// <remarks>One that is fenced may run as a standby to see whether it follows; it is not one yet.</remarks>
     protected override bool IsStandby(Instance instance) => AgentStatus.IsStandby(instance) && !instance.Fenced;
 
-    private bool MayRebuild(SetBackOrder order) => options.RebuildsOldPrimary || order.CommitsWaited;
+    
+
+    private static bool HasDiverged(Instance instance) =>
+        instance is { State: State.NeedRepair, Detail: not (Detail.Disconnected or Detail.Connecting) };
+
+    // A standby takes whichever primary answers, so a newer failover can have given it another.
+    private bool FollowsAnother(InstanceKey key, Instance instance, InstanceKey source) =>
+        instance is { Receiver: not null, State: State.Normal } && !look.Follows(key, instance, source);
 
     // That a program could not start it is no more than a sign that it cannot. That the agent refused, as when it works for another manager, is none.
     private async Task<bool> FollowsAsItIsAsync(
@@ -175,9 +191,7 @@ internal sealed class OpenGaussSetBack(
             },
             options.RejoinTimeout,
             cancellationToken,
-            instance =>
-                instance is { State: State.NeedRepair, Detail: not (Detail.Disconnected or Detail.Connecting) }
-                || instance.Process is not { Alive: true }
+            instance => HasDiverged(instance) || instance.Process is not { Alive: true } || FollowsAnother(key, instance, source)
         );
     }
 }

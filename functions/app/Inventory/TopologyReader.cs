@@ -281,6 +281,8 @@ public sealed class TopologyReader(
         {
             Snapshot = TermView.Granted(member, members, state),
             IsRebuilding = isRebuilding,
+            IsDonor = state.IsDonor(member.Key),
+            HoldsProtectedTerm = state.Term is { IsProtected: true } term && term.Key == member.Key,
             HasDeparted = state.Desired.Find(member.Key) is { HasDeparted: true },
             InMaintenance = isRebuilding || state.Maintenance.GetValueOrDefault(row)?.IsActive(now) == true,
             Downtime = state.Downtimes.TryGetValue(row, out var downtime) && downtime.EndsAt > now ? downtime : null,

@@ -61,6 +61,9 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>When its replicas may next be asked whether it hangs; null when they were not since it last answered.</summary>
     public DateTimeOffset? NextHangCheck { get; set; }
 
+    /// <summary>When it last failed to reconnect on request, which may have left its receiver stopped.</summary>
+    public DateTimeOffset? ReconnectFailedAt { get; set; }
+
     /// <summary>When the present trouble began: the first question that went unanswered was asked (UTC).</summary>
     public DateTimeOffset? TroubleSince { get; private set; }
 

@@ -17,6 +17,9 @@ public sealed class Rebuilds(
 )
 {
     private static readonly TimeSpan PlanAgain = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PlanAfterChange = TimeSpan.FromSeconds(1);
+
+    private string _plannedFor = "";
 
     /// <summary>Runs after each evaluation of the cluster.</summary>
     public async Task RunAsync(ClusterTopology topology, DurableTaskClient client, CancellationToken cancellationToken)
@@ -33,21 +36,22 @@ public sealed class Rebuilds(
                 cancellationToken
             );
         }
-        if (!AutoRebuild.FindDue(state, topology, options, time.GetUtcNow()).Any())
+        var due = AutoRebuild.FindDue(state, topology, options, time.GetUtcNow()).Select(member => member.Key).ToList();
+        if (due.Count == 0)
         {
             return;
         }
         var everywhere = await globalSwitch.ReadAsync(cancellationToken);
         if (!everywhere.AreRecoveriesDisabled && !ObserveOnly.Applies(options, topology))
         {
-            await starts.StartAsync(
-                $"auto-rebuild:{new DurableKey(cluster.Id, state.Generation)}",
+            // What refused the last plan may have ended with another rebuild or a recovery, and commits may be waiting.
+            var situation = $"{state.Epoch} {state.Demoted.Count} {string.Join(' ', due)}";
+            var isStarted = await starts.StartAsync( $"auto-rebuild:{new DurableKey(cluster.Id, state.Generation)}",
                 DurableNames.AutoRebuild,
                 cluster.Id,
                 client,
-                cancellationToken,
-                PlanAgain
-            );
+                cancellationToken, situation == _plannedFor ? PlanAgain : PlanAfterChange );
+ _plannedFor = isStarted ? situation : _plannedFor;
         }
     }
 }

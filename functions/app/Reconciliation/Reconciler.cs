@@ -39,6 +39,8 @@ public sealed class Reconciler(
     // A replica that connects between two probes of one round looks as if its source did not know it.
     private static readonly TimeSpan SecondLook = TimeSpan.FromMilliseconds(500);
 
+    private static readonly TimeSpan LateStop = TimeSpan.FromMinutes(1);
+
     private readonly RepairSchedule _schedule = new(time);
     private DateTimeOffset? _withdrawnFor;
 
@@ -58,13 +60,14 @@ public sealed class Reconciler(
 
         await ReleaseCommitsAsync(topology, cancellationToken);
         await rebuilds.RunAsync(topology, client, cancellationToken);
-        var isStored = ReferenceEquals(topology.Desired, cluster.State.Desired);
+        var desired = MarkInterrupted(topology);
+        var isStored = ReferenceEquals(desired, cluster.State.Desired);
         var term = await LearnTermAsync(record, topology, cancellationToken);
         var agentEpoch = topology.Members.Keys.Max(key => engines.For(key).Control?.EpochOf(key)) ?? 0;
         var hasLearned = !isStored || term != cluster.State.Term || agentEpoch > cluster.State.Epoch;
         if (hasLearned && starts.May("desired", StoreAgain))
         {
-            var change = new SetDesiredState(topology.Desired, cluster.State.Epoch) { Term = term, AgentEpoch = agentEpoch };
+            var change = new SetDesiredState(desired, cluster.State.Epoch) { Term = term, AgentEpoch = agentEpoch };
             await cluster.SignalAsync(client, ClusterOperations.SetDesiredState, change, cancellationToken);
         }
 
@@ -86,6 +89,25 @@ public sealed class Reconciler(
                 await RepairAsync(difference, topology, client, cancellationToken);
             }
         }
+    }
+
+    // A reconnect is a stop and a start. If it failed, a stopped receiver is Ham4Db's doing and not an operator's.
+    private DesiredState MarkInterrupted(ClusterTopology topology)
+    {
+        var desired = topology.Desired;
+        var stopped = cluster
+            .Instances.Values.Where(instance => time.GetSteadyNow() - instance.ReconnectFailedAt < LateStop)
+            .Where(instance => instance.Member.Snapshot.Replication?.Receiver == ReplicationThreadState.Stopped)
+            .Select(instance => instance.Key)
+            .Where(key => desired.Find(key) is { WasInterrupted: false })
+            .ToList();
+        if (stopped.Count == 0)
+        {
+            return desired;
+        }
+
+        var members = desired.Members.Select(entry => stopped.Contains(entry.Key) ? entry with { WasInterrupted = true } : entry);
+        return desired with { Members = [.. members] };
     }
 
     private async Task<Term?> LearnTermAsync(
@@ -157,10 +179,14 @@ public sealed class Reconciler(
         // A shortfall must be in the store before commits stop waiting, so that a later failover claims no safety.
         // A replica that restarts within the tolerance costs no durability.
         var isShortfall = difference.Kind == DifferenceKind.Shortfall;
-        var delay = isShortfall ? Policies.ForGate(options, topology, isWithoutStore: false).Tolerance : TimeSpan.Zero;
-        if (difference.Kind == DifferenceKind.StaleConnection && _schedule.IsNew(difference))
+        var delay = difference.Kind switch
         {
-            delay = SecondLook;
+            DifferenceKind.Shortfall => Policies.ForGate(options, topology, isWithoutStore: false).Tolerance,
+            DifferenceKind.StaleConnection or DifferenceKind.BlockedCopy => SecondLook,
+            _ => TimeSpan.Zero,
+        };
+        if (delay == SecondLook && _schedule.IsNew(difference))
+        {
             LookAgain();
         }
 

@@ -24,6 +24,9 @@ public sealed class Rejoins(
     // Each search writes WAL itself, which would prompt the next one forever.
     private static readonly TimeSpan LateCommitSearch = TimeSpan.FromMinutes(10);
 
+    // The recovery under which each member was last tried.
+    private readonly Dictionary<InstanceKey, string> _attempts = [];
+
     /// <summary>Starts the rejoin of a member, unless it is running or waits for an operator.</summary>
     public async Task StartAsync(
         Difference difference,
@@ -41,8 +44,8 @@ public sealed class Rejoins(
         }
 
         var ticket = new FencingToken(cluster.Id, uid, cluster.State.Epoch);
-        await starts.StartAsync(
-            RejoinInstance.InstanceId(cluster.Id, member.Key, cluster.State.Generation),
+        var isRepeated = _attempts.GetValueOrDefault(member.Key) == uid;
+        var isStarted = await starts.StartAsync( RejoinInstance.InstanceId(cluster.Id, member.Key, cluster.State.Generation),
             DurableNames.RejoinInstance,
             new RejoinRequest(ticket, member.Key, topology.Primary!.Key)
             {
@@ -51,8 +54,11 @@ public sealed class Rejoins(
             },
             client,
             cancellationToken,
-            isReplica ? ReplicaAgain : null
-        );
+            isReplica && isRepeated ? ReplicaAgain : null );
+ if (isStarted)
+{
+_attempts[member.Key] = uid;
+}
     }
 
     /// <summary>Ends the demotion of a server that somebody else has made a replica and then the primary.</summary>

@@ -21,9 +21,15 @@ internal static class TermLearner
 
         return term with
         {
-            IsProtected = protection.IsProtected || (term.IsProtected && protection.IsOnlyImpaired()),
+            IsProtected = protection.IsProtected || (term.IsProtected && protection.IsOnlyImpaired() && !CommitsAlone(topology, term)),
         };
     }
+
+    // No failure leads to this, because a server gets its durability before it gets writes.
+    private static bool CommitsAlone(ClusterTopology topology, Term term) =>
+        topology.Members.GetValueOrDefault(term.Key) is { Snapshot.IsReadOnly: false } primary
+        && IsCurrent(primary, term)
+        && !ClusterTopology.CommitsWait(primary.Snapshot);
 
     private static Term? LearnPrimary(ClusterState state, ClusterTopology topology)
     {

@@ -65,6 +65,8 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
 
     public BinlogPlace Applied { get; private set; }
 
+    public bool HasStuckCommit => Waiting.Count > 0 && !Senders.Links.Exists(link => link.Acknowledges);
+
     public int Heartbeats { get; private set; }
 
     public long LagSeconds => _relay.TryPeek(out var oldest) ? (long)(Now - oldest.ReceivedAt).TotalSeconds : 0;

@@ -42,6 +42,9 @@ internal static class ReconcileRule
             case DifferenceKind.Writable:
                 draft.Then(context, StepAction.ReadOnly, $"Make {key} read-only.");
                 break;
+            case DifferenceKind.BlockedCopy:
+                draft.Then(context, StepAction.ReadOnly, $"Make {key} read-only until a replica follows it again.");
+                break;
             case DifferenceKind.WaitsForReplicas:
                 SemiSyncRules.AddSource(context, draft, StepAction.Off);
                 break;

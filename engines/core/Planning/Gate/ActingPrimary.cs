@@ -20,7 +20,7 @@ public static class ActingPrimary
         IReadOnlyCollection<InstanceKey> moved
     )
     {
-        if (topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true, Snapshot.IsReplica: false })
+        if (topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true, Snapshot.IsReplica: false } demoted)
         {
             return DemotionVerdict.Stands;
         }
@@ -28,6 +28,12 @@ public static class ActingPrimary
         var others = topology.Members.Values.Where(m => m.Key != key && topology.CanonicalKey(m.Key) == m.Key).ToList();
         var rivals = others.FindAll(m => MayBePrimary(m, successor));
         if (rivals.Exists(m => m is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }))
+        {
+            return DemotionVerdict.Stands;
+        }
+
+        // A successor that was restored from a backup follows its old source again, although nobody has failed back.
+        if (demoted.Snapshot.IsReadOnly && others.Exists(m => moved.Contains(m.Key) && HasMore(m, demoted)))
         {
             return DemotionVerdict.Stands;
         }
@@ -54,6 +60,13 @@ public static class ActingPrimary
         var areRivalsRuledOut = rivals.TrueForAll(m => m.IsLastCheckValid || m.RefusesConnections);
         return isFollowedByHalf && areRivalsRuledOut ? DemotionVerdict.IsPrimary : DemotionVerdict.InDoubt;
     }
+
+    private static bool HasMore(ClusterMember member, ClusterMember demoted) =>
+        member.IsLastCheckValid
+        && InstanceTransactions.Of(member.Snapshot, errant: null).Held is { } theirs
+        && InstanceTransactions.Of(demoted.Snapshot, errant: null).Held is { } own
+        && theirs.Kind == own.Kind
+        && !own.Contains(theirs);
 
     private static bool MayBePrimary(ClusterMember member, InstanceKey? successor)
     {

@@ -18,8 +18,9 @@ sealed class KnownTransactions
     {
         _places = Places(context);
         var none = GtidSet.Empty(kind);
+        var starved = IsStarved(context) ? context.Old.Key : (InstanceKey?)null;
         GtidSet SoundOf(ClusterMember member) =>
-            context.TransactionsOf(member).Sound is { } sound && sound.Kind == kind ? sound : none;
+            member.Key != starved && context.TransactionsOf(member).Sound is { } sound && sound.Kind == kind ? sound : none;
 
         var walk = new GtidSet[context.Tree.Count];
         foreach (var member in context.Tree)
@@ -67,6 +68,12 @@ sealed class KnownTransactions
     /// </summary>
     public GtidSet OnLostBefore(ClusterMember candidate) =>
         _lost.FindLast(l => l.SeenAt <= candidate.Snapshot.SeenAt).Set;
+
+    // WAL positions and MariaDB's GTIDs include commits that still wait. What only a primary without replicas has was
+    // acknowledged to nobody, and the plan checks separately that every possible acknowledger can be asked.
+    static bool IsStarved(FailoverContext context) =>
+        context is { Kind: RecoveryKind.DeadPrimary, Old.HoldsProtectedTerm: true }
+        && context.Old.Snapshot.SemiSync is { SourceActive: true, ConnectedReplicas: 0, GoesOnAlone: false };
 
     // The tree comes nearest tier first, so that a source has its place before its replicas.
     static Dictionary<InstanceKey, (int From, int To)> Places(FailoverContext context)

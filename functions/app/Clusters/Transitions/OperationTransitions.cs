@@ -1,3 +1,4 @@
+using Ham4Db.Core.Operations;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Operations;
 
@@ -31,7 +32,11 @@ internal static class OperationTransitions
             ActiveOperation = Record(open, state.Epoch + 1),
             Work = manager.IsShared ? new ManagerWork(open.Order.Uid, manager.Name) : null,
         };
-        return (opened, null, abandoned);
+        
+        // The reconciler stops a donor's writes only for its copy, so they are owed to it before that happens.
+        var request = open.Order.Request;
+        var mayStopWrites = request.Kind == OperationKind.Reconcile && state.IsDonor(request.Instance);
+        return (mayStopWrites ? UnfinishedTransitions.Owe(opened, request.Instance, now) : opened, null, abandoned);
     }
 
     /// <summary>Ends the active operation, or adds to the last one how far it came.</summary>

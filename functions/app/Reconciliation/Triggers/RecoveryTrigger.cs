@@ -2,6 +2,7 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
+using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Probing;
@@ -197,6 +198,14 @@ public sealed class RecoveryTrigger(
             return plan.Blockers is [var blocker, ..] ? blocker : gate.Refuse(request, topology);
         }
 
+        if (request.Kind == RecoveryKind.ReadOnlyPrimary && AwaitsItsCopy(topology, request.Primary))
+        {
+            return new PlanBlocker(
+                BlockerCode.NoCandidate,
+                $"{request.Primary} stays read-only until the rebuild gives it a replica that can acknowledge commits."
+            );
+        }
+
         var isUnexamined = cluster.Instances.GetValueOrDefault(request.Primary) is { Unjudged: not null };
         if (request.Kind == RecoveryKind.ReadOnlyPrimary && isUnexamined)
         {
@@ -208,6 +217,11 @@ public sealed class RecoveryTrigger(
 
         return gate.Refuse(request, topology);
     }
+
+    private static bool AwaitsItsCopy(ClusterTopology topology, InstanceKey primary) =>
+        RebuildRules.IsPausedForCopy(topology.Members[primary])
+        && topology.Desired.Durability is { Acknowledgers: > 0, WhenTooFew: ShortfallPolicy.Block }
+        && !topology.ReplicasOf(primary).Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true });
 
     private async Task RefuseAsync(
         RecoveryRequest request,

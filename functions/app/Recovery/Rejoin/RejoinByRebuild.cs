@@ -140,7 +140,8 @@ public sealed class RejoinByRebuild(
                                 : "",
                         };
                     }
-                    needsExport = own.Commits != 0;
+                    order = order with { DiscardsOwn = own.AreExpendable };
+ needsExport = own.Commits != 0;
                     replacement = own.AreExpendable ? Replacement.Requested : Replacement.Automatic;
                 }
             }

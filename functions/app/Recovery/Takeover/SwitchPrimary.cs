@@ -35,6 +35,7 @@ public sealed class SwitchPrimary(
     TimeProvider time
 )
 {
+    private static readonly TimeSpan StorePatience = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SiblingPatience = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Runs the activity. A second run continues where the first one stopped, or undoes it.</summary>
@@ -203,11 +204,12 @@ public sealed class SwitchPrimary(
         InstanceSnapshot? replayed;
         try
         {
+            var started = time.GetTimestamp();
             final = await writeStop.RunAsync(switchover, old, cancellationToken);
             replayed = SwitchoverRules.BlocksCommits(switchover.Plan)
                 ? await switchover.Candidate.Session.ProbeAsync(cancellationToken)
                 : null;
-            await PromoteInTimeAsync(switchover, cancellationToken);
+            await PromoteInTimeAsync(switchover, switchover.Budget - time.GetElapsedTime(started), cancellationToken);
         }
         catch (Exception exception)
             when (!switchover.Siblings.IsPromoting
@@ -254,13 +256,13 @@ public sealed class SwitchPrimary(
         || InterruptedPromotion.MayHaveTakenEffect(await candidate.Session.ProbeAsync(cancellationToken));
 
     // Writes are stopped, so a stalled store must not keep the promotion from either beginning or being called off.
-    private async Task PromoteInTimeAsync(Switchover switchover, CancellationToken cancellationToken)
+    private async Task PromoteInTimeAsync(Switchover switchover, TimeSpan left, CancellationToken cancellationToken)
     {
         // The record may still arrive, and nothing on an openGauss candidate would show that it was called off.
         var limit =
             switchover.Candidate.Key.Engine == DatabaseEngine.OpenGauss
                 ? Timeout.InfiniteTimeSpan
-                : switchover.Budget / 2;
+                : (left > StorePatience ? left : StorePatience) / 2;
         using var recording = new Deadline(limit, time, cancellationToken);
         try
         {

@@ -97,6 +97,10 @@ public sealed record ClusterState : StoredRecord
             ? Unsettled
             : null;
 
+    /// <summary>Whether a running rebuild gets its copy from a server.</summary>
+    public bool IsDonor(InstanceKey key) =>
+        Rebuilds.Any(rebuild => rebuild.Phase < RebuildPhase.Cleanup && rebuild.Request.Donor == key);
+
     /// <summary>Whether a rebuild has reserved a server.</summary>
     public bool IsRebuilding(InstanceKey key) =>
         Rebuilds.Any(rebuild => rebuild.Phase != RebuildPhase.Ended && rebuild.Request.Instance == key);

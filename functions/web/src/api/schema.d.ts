@@ -848,7 +848,7 @@ export interface components {
          * @description How a member differs from the desired state.
          * @enum {string}
          */
-        DifferenceKind: "durability" | "shortfall" | "writable" | "notAcknowledging" | "waitsForReplicas" | "gaveUp" | "staleConnection" | "credentials" | "formerSource" | "leftBehind" | "formerPrimary";
+        DifferenceKind: "durability" | "shortfall" | "writable" | "notAcknowledging" | "waitsForReplicas" | "gaveUp" | "staleConnection" | "credentials" | "formerSource" | "leftBehind" | "formerPrimary" | "blockedCopy";
         /** @description An instance that is to be known. */
         DiscoverBody: {
             /** @description Its address, as host:port. */
