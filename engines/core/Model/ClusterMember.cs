@@ -54,6 +54,10 @@ public sealed record ClusterMember : StoredRecord
     [JsonIgnore]
     public bool IsDonor { get; init; }
 
+    /// <summary>The stored term names it as the primary.</summary>
+    [JsonIgnore]
+    public bool HoldsTerm { get; init; }
+
     /// <summary>It is the primary of a protected term, so each of its commits has waited for a replica.</summary>
     [JsonIgnore]
     public bool HoldsProtectedTerm { get; init; }

@@ -82,12 +82,13 @@ public sealed partial class ClusterTopology
             .Select(m => (Member: m, Below: DescendantsOf(m.Key).Count))
             // A detached replica that nobody follows was put aside on purpose: it is in charge of nothing.
             .Where(c => c.Below > 0 || c.Member.Snapshot.Replication?.IsDetached != true)
-            .OrderBy(c => c.Member.HasDeparted && c.Below == 0)
+            .OrderBy(c => c.Member is { HasDeparted: true } or { IsRebuilding: true } && c.Below == 0)
             .ThenBy(c => c.Member.IsDemoted)
             .ThenBy(c => c.Member.Snapshot.Replication?.IsDetached == true)
             .ThenBy(c => c.Below == 0)
             .ThenBy(c => c.Member.Snapshot.IsReadOnly)
             .ThenByDescending(c => c.Below)
+            .ThenByDescending(c => c.Member.HoldsTerm)
             .ThenBy(c => c.Member.Key)
             .Select(c => c.Member)
             .FirstOrDefault();

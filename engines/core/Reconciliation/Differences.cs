@@ -96,11 +96,12 @@ public static class Differences
         {
             { Snapshot.Replication: { } channel } when IsStoppedOnPurpose(channel) =>
                 $"Replication is stopped on {member.Key}.",
+            { Snapshot: { IsReadOnly: true, Replication.ApplierErrorNumber: not 0 } } => $"Replication is stopped on {member.Key}.",
             { Key.Engine: DatabaseEngine.OpenGauss } => "Ham4Db does not change the settings of openGauss.",
             _ => null,
         };
 
     private static bool IsStoppedOnPurpose(ReplicationStatus channel) =>
-        channel.Applier == ReplicationThreadState.Stopped
+        channel is { Applier: ReplicationThreadState.Stopped, ApplierErrorNumber: 0 }
         || (channel.Receiver == ReplicationThreadState.Stopped && !MemberDifferences.HasGivenUp(channel));
 }

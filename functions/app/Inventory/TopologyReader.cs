@@ -282,6 +282,7 @@ public sealed class TopologyReader(
             Snapshot = TermView.Granted(member, members, state),
             IsRebuilding = isRebuilding,
             IsDonor = state.IsDonor(member.Key),
+ HoldsTerm = state.Term?.Key == member.Key,
             HoldsProtectedTerm = state.Term is { IsProtected: true } term && term.Key == member.Key,
             HasDeparted = state.Desired.Find(member.Key) is { HasDeparted: true },
             InMaintenance = isRebuilding || state.Maintenance.GetValueOrDefault(row)?.IsActive(now) == true,

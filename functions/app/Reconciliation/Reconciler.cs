@@ -116,6 +116,12 @@ public sealed class Reconciler(
         CancellationToken cancellationToken
     )
     {
+        // What is seen during an operation is out of date by the time that it could be stored.
+        if (cluster.State.ActiveOperation is not null)
+        {
+            return cluster.State.Term;
+        }
+
         // A fence that arrived after the primary was seen writable would look like an operator's choice.
         if (
             cluster.State.Term is { OwedSince: { } since } owed

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 
@@ -30,8 +31,29 @@ public sealed class RebuildHazardTests
         Assert.Equal(await lab.QueryAsync(0, Identity), await lab.QueryAsync(1, Identity));
     }
 
-    [Theory(Skip = Long, SkipUnless = nameof(RunsAll)), InlineData("mariadb"), InlineData("mysql")]
-    public async Task A_copy_that_was_written_to_is_exchanged_for_the_old_data(string engine)
+    [Theory, InlineData("mariadb"), InlineData("mysql", Skip = Long, SkipUnless = nameof(RunsAll))]
+    public async Task A_primary_whose_commits_wait_for_the_rebuilt_replica_is_paused_for_the_copy(string engine)
+    {
+        var (source, replica) = engine == "mysql" ? ("source", "replica") : ("master", "slave");
+        await using var lab = await RebuildLab.StartAsync(engine, isPair: true);
+        await lab.QueryAsync(1, $"SET GLOBAL rpl_semi_sync_{replica}_enabled = ON; STOP REPLICA; START REPLICA");
+        await lab.QueryAsync(0, $"SET GLOBAL rpl_semi_sync_{source}_timeout = 3600000, GLOBAL rpl_semi_sync_{source}_enabled = ON");
+        await lab.Manager.RunAsync("desired", lab.Address(0), "--acknowledgers", "1", "--when-too-few", "block");
+        await lab.QueryAsync(1, "STOP REPLICA");
+        var waiting = lab.WriteAsync("never acknowledged");
+        await lab.WaitForClusterAsync("commits-blocked");
+
+        await lab.Manager.RunAsync("rebuild", lab.Address(1), "--confirm");
+
+        await Assert.ThrowsAnyAsync<DbException>(() => waiting);
+        await lab.WaitAsync("the primary accepts writes again", async () =>
+            await lab.QueryAsync(0, "SELECT @@global.read_only + 0") == "0"
+        );
+        await lab.AssertFollowAsync(1);
+        Assert.Equal("1", await lab.QueryAsync(0, $"SELECT @@global.rpl_semi_sync_{source}_enabled + 0"));
+    }
+
+    [Theory(Skip = Long, SkipUnless = nameof(RunsAll)), InlineData("mariadb"), InlineData("mysql")] public async Task A_copy_that_was_written_to_is_exchanged_for_the_old_data(string engine)
     {
         await using var lab = await RebuildLab.StartAsync(engine);
         var script = Path.Combine(lab.Folder(1), "init.sql");

@@ -3,6 +3,7 @@ using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.State.Agents;
 using Ham4Db.Functions.State.Clusters;
@@ -95,7 +96,7 @@ internal sealed class WriteLeases(
 
         // A switchover stops the writes itself, and its undo needs a running server.
         return recovery.Kind == RecoveryKind.PlannedTakeover
-            ? !begun.Contains(RecoveryTimeline.Promote) || begun.Contains(RecoveryTimeline.UndoDemotion)
+            ? steps.Where(step => step.Step == RecoveryTimeline.Promote).All(PromotionOutcomes.WasRefused) || begun.Contains(RecoveryTimeline.UndoDemotion)
             : begun.Contains(SelfFencingWait.ResumeStep);
     }
 

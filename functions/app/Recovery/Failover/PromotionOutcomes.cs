@@ -138,7 +138,8 @@ public sealed class PromotionOutcomes(
             || (candidate.Key.Engine == DatabaseEngine.MySql && isSameProcess);
     }
 
-    private static bool WasRefused(RecoveryStepRecord step) =>
+    /// <summary>Whether a step has ended without any effect.</summary>
+    internal static bool WasRefused(RecoveryStepRecord step) =>
         step is { MayHaveHappened: false, Error: not ("" or RecoveryStepRecord.Interrupted) };
 
     // The promoting session held the cluster's lock. Whoever holds it now knows that no statement of that session is left.

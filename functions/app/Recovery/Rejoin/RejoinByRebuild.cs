@@ -56,7 +56,7 @@ public sealed class RejoinByRebuild(
         {
             IsApproved = isApproved,
             StartedBehind = startedBehind,
- CommitsWaited = demotion.WasLossless && ClusterTopology.CommitsWait(old) && !old.SemiSync.GoesOnAlone,
+ CommitsWaited = demotion.WasLossless && await WaitedLastAsync(ticket, old, cancellationToken),
             Server = new(key, old, IsRunning: false),
         };
         var errant = ErrantOf(old, successor, demotion, startedBehind);
@@ -204,6 +204,18 @@ public sealed class RejoinByRebuild(
         own.AreExpendable
         || own.Commits == 0
         || (own is { Commits: not null, AreBeforeRestart: true } && demotion.WasLossless);
+
+    // A fenced openGauss shows no settings, and its stored snapshot keeps those that it had as a primary.
+    private async Task<bool> WaitedLastAsync(FencingToken ticket, InstanceSnapshot old, CancellationToken cancellationToken)
+    {
+        if (old.Condition?.State == ServerState.Fenced)
+        {
+            var members = await store.Members.ListAsync(ticket.ClusterId, cancellationToken);
+            old = members.FirstOrDefault(member => member.Key == old.Key)?.Snapshot ?? old;
+        }
+
+        return ClusterTopology.CommitsWait(old) && !old.SemiSync.GoesOnAlone;
+    }
 
     private async Task EnsureInChargeAsync(FencingToken ticket, CancellationToken cancellationToken)
     {
