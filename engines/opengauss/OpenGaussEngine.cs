@@ -96,7 +96,11 @@ public sealed class OpenGaussEngine : IDatabaseEngine
                 return new(false, null, failure);
             }
             // One that somebody has started does not serve yet, and its agent stops it as soon as it does.
-            if (instance is { Fenced: true } and ({ Process: not { Alive: true } } or { Answers: false, State: State.Starting }))
+            if (
+                instance
+                is { Fenced: true }
+                    and ({ Process: not { Alive: true } } or { Answers: false, State: State.Starting })
+            )
             {
                 return new(
                     false,

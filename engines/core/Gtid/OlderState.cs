@@ -132,8 +132,11 @@ public static class OlderState
 
     /// <summary>Whether a primary runs on an older state of itself than its replicas had. Of PostgreSQL that is over when all its standbys have been built from it since.</summary>
     public static bool IsSeen(ClusterMember primary, IReadOnlyList<ClusterMember> replicas) =>
-        primary.Snapshot.XidMark is null ? primary.LostAtRestart.Length > 0 || replicas.Any(r => HasMoreThanFenced(primary.Snapshot, r.Snapshot)) : replicas.Any(r => HasMoreThanFenced(primary.Snapshot, r.Snapshot) ||
-                LacksWhatHas(primary.Snapshot, r.Snapshot)
+        primary.Snapshot.XidMark is null
+            ? primary.LostAtRestart.Length > 0 || replicas.Any(r => HasMoreThanFenced(primary.Snapshot, r.Snapshot))
+            : replicas.Any(r =>
+                HasMoreThanFenced(primary.Snapshot, r.Snapshot)
+                || LacksWhatHas(primary.Snapshot, r.Snapshot)
                 || (primary.LostAtRestart.Length > 0 && MayHaveStartedBefore(r.Snapshot, primary.Snapshot))
             );
 
@@ -141,7 +144,9 @@ public static class OlderState
     public static bool IsHeir(ClusterMember primary, ClusterMember replica) =>
         replica.IsLastCheckValid
         && (
-            primary.Snapshot.XidMark is null || HasMoreThanFenced(primary.Snapshot, replica.Snapshot) || (LacksWhatHas(primary.Snapshot, replica.Snapshot) && !IsOverwritten(replica.Snapshot))
+            primary.Snapshot.XidMark is null
+            || HasMoreThanFenced(primary.Snapshot, replica.Snapshot)
+            || (LacksWhatHas(primary.Snapshot, replica.Snapshot) && !IsOverwritten(replica.Snapshot))
         );
 
     /// <summary>

@@ -1,36 +1,10 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Core.PseudoGtid;
 
 namespace Ham4Db.Core.Ports;
 
 /// <summary>What only servers with binary logs, MySQL and MariaDB, can do over an <see cref="IInstanceSession"/>.</summary>
-public interface IBinlogSession
+public interface IBinlogSession : IUnfencedBinlog
 {
-    /// <summary>Lists the files of a log, oldest first; none where there is no such log. Of the relay log, those that the applier has reached.</summary>
-    Task<IReadOnlyList<string>> ListLogFilesAsync(LogKind kind, CancellationToken cancellationToken);
-
-    /// <summary>Reads events of one file of a log, in order.</summary>
-    /// <param name="kind">Which log.</param>
-    /// <param name="from">The file and where an event of it begins; position 0 for the file's start.</param>
-    /// <param name="limit">How many events to read at most.</param>
-    /// <param name="cancellationToken">Stops reading.</param>
-    Task<IReadOnlyList<LogEvent>> ReadLogEventsAsync(
-        LogKind kind,
-        BinlogCoordinates from,
-        int limit,
-        CancellationToken cancellationToken
-    );
-
-    /// <summary>Writes a Pseudo-GTID entry, unless the instance is read-only: the manager's account could write even then.</summary>
-    /// <param name="statement">The statement that makes the entry.</param>
-    /// <param name="timeout">What takes longer is given up and, where the server can do that, ended; it keeps no lock of this session.</param>
-    /// <param name="cancellationToken">Stops the attempt.</param>
-    /// <returns>False when the instance is read-only.</returns>
-    Task<bool> TryWritePseudoGtidAsync(string statement, TimeSpan timeout, CancellationToken cancellationToken);
-
-    /// <summary>Lists the binary logs, oldest first; empty when the server writes none.</summary>
-    Task<IReadOnlyList<BinaryLog>> ReadBinaryLogsAsync(CancellationToken cancellationToken);
-
     /// <summary>Closes the current binary log and begins a new one.</summary>
     Task FlushBinaryLogsAsync(CancellationToken cancellationToken);
 
@@ -53,15 +27,6 @@ public interface IBinlogSession
     /// <exception cref="InstanceOperationException">The server has no way to do so; the message says why.</exception>
     Task SetClientsShutOutAsync(bool shutOut, CancellationToken cancellationToken);
 
-    /// <summary>Whether ordinary clients are shut out by <see cref="SetClientsShutOutAsync"/>.</summary>
-    Task<bool> AreClientsShutOutAsync(CancellationToken cancellationToken);
-
-    /// <summary>What stands against copying whole servers from or to this one, as a sentence; null when it can be done (MySQL: the clone plugin is active).</summary>
-    Task<string?> WhyNotCloneAsync(CancellationToken cancellationToken);
-
-    /// <summary>Whether everything on this server is being replaced by a copy of another one now.</summary>
-    Task<bool> IsCloningAsync(CancellationToken cancellationToken);
-
     /// <summary>
     /// Replaces everything on this server by a copy of <paramref name="donor"/>, which is read over the manager's account. The server restarts itself at the end,
     /// or stops where nothing watches over it: either way the session is lost and <see cref="InstanceUnreachableException"/> is thrown, also after a success.
@@ -80,10 +45,6 @@ public interface IBinlogSession
     /// <summary>Makes the replica position itself by GTID, or by the coordinates that it has applied up to. Its source and everything else stay. Replication is left stopped.</summary>
     Task SetGtidPositioningAsync(bool enabled, CancellationToken cancellationToken);
 
-    /// <summary>Finds the transaction that the applier stopped at, in the server's error and else in its relay log.</summary>
-    /// <returns>Its GTID; null when it has none or cannot be found.</returns>
-    Task<string?> FindFailedTransactionAsync(CancellationToken cancellationToken);
-
     /// <summary>Makes the applier leave out one transaction when it is started, provided that it still stands at <paramref name="failedAt"/>; not with MySQL's gtid_mode=ON.</summary>
     /// <returns>False when it has moved on, and nothing was changed.</returns>
     Task<bool> SkipEventGroupAsync(BinlogCoordinates failedAt, CancellationToken cancellationToken);
@@ -91,7 +52,4 @@ public interface IBinlogSession
     /// <summary>Stops replication and gives the server its own number again, which it has lent away since a process died that made it fetch what it had lost.</summary>
     Task TakeServerNumberBackAsync(long number, CancellationToken cancellationToken) =>
         throw new InstanceOperationException("The server has no server_id.");
-
-    /// <summary>The statements that stop replication, run <paramref name="injected"/>, and start what runs now.</summary>
-    Task<IReadOnlyList<string>> GetRestartStatementsAsync(string injected, CancellationToken cancellationToken);
 }

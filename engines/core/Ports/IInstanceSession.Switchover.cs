@@ -1,18 +1,8 @@
-using Ham4Db.Core.Model;
-
 namespace Ham4Db.Core.Ports;
 
 /// <content>Stopping the writes of a healthy primary.</content>
 public partial interface IInstanceSession
 {
-    /// <summary>What the server's clients are doing; null if the engine cannot tell.</summary>
-    Task<ServerActivity?> ReadActivityAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<ServerActivity?>(null);
-
-    /// <summary>What would not move to a successor; null if the engine cannot tell.</summary>
-    Task<UnreplicatedWork?> FindUnreplicatedWorkAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<UnreplicatedWork?>(null);
-
     /// <summary>
     /// Makes the server read-only, and gives running writes a part of <paramref name="budget"/> to finish. It kills no
     /// write whose rollback would outlast the budget. A request that cannot be withdrawn ignores the cancellation.
@@ -29,15 +19,5 @@ public partial interface IInstanceSession
     /// <summary>Throws if clients can still commit on this read-only server. It takes a part of <paramref name="budget"/> at most.</summary>
     /// <remarks>With <paramref name="isStrict"/>, it prefers certainty to a short write stop.</remarks>
     Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken) =>
-        Task.CompletedTask;
-
-    /// <summary>How the server archives its log; null if the engine has no archive.</summary>
-    Task<ArchiveUse?> ReadArchiveUseAsync(CancellationToken cancellationToken) => Task.FromResult<ArchiveUse?>(null);
-
-    /// <summary>
-    /// Keeps the server from reading its archive until it is on the new primary's timeline, for at most
-    /// <paramref name="duration"/>. It does nothing if the manager lacks the privilege.
-    /// </summary>
-    Task BypassArchiveAsync(TimeSpan duration, bool isCandidate, CancellationToken cancellationToken) =>
         Task.CompletedTask;
 }

@@ -6,22 +6,10 @@ namespace Ham4Db.Core.Ports;
 /// One connection to one instance on which changes are made. Every operation may be repeated: run twice, it ends in the same state.
 /// All throw <see cref="InstanceOperationException"/> when the server refuses and <see cref="InstanceUnreachableException"/> when it is gone.
 /// </summary>
-public partial interface IInstanceSession : IAsyncDisposable
+public partial interface IInstanceSession : IUnfencedSession
 {
-    /// <summary>The instance.</summary>
-    InstanceKey Key { get; }
-
     /// <summary>Its binary logs and GTIDs. A server that has none lists none, and refuses changes.</summary>
-    IBinlogSession Binlog => this as IBinlogSession ?? new NoBinlogSession(Key);
-
-    /// <summary>Takes a named lock on the server (GET_LOCK, advisory lock); it lives as long as the session. Taken again by the same session it is still held.</summary>
-    /// <returns>False when another session holds it for longer than <paramref name="wait"/>.</returns>
-    Task<bool> TryLockAsync(string name, TimeSpan wait, CancellationToken cancellationToken);
-
-    /// <summary>Tells on whose behalf the session changes the instance, where something beside the server keeps account of that: an agent refuses an older epoch.</summary>
-    /// <param name="uid">The recovery or operation.</param>
-    /// <param name="epoch">Its fencing token.</param>
-    void ActFor(string uid, long epoch) { }
+    new IBinlogSession Binlog => this as IBinlogSession ?? new NoBinlogSession(Key);
 
     /// <summary>Tells which replicas the instance is about to have, before acknowledgements are switched on: where commits wait for replicas by name, those are meant.</summary>
     void ExpectReplicas(IReadOnlyList<InstanceKey> replicas) { }
@@ -46,9 +34,6 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// </summary>
     void AllowDiscardingRelayLog() { }
 
-    /// <summary>A full probe over this session's connection.</summary>
-    Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken);
-
     /// <summary>Stops both replication threads.</summary>
     Task StopReplicationAsync(CancellationToken cancellationToken);
 
@@ -64,20 +49,6 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// <summary>Resumes the paused replay of a PostgreSQL standby, unless that would shut the server down.</summary>
     Task ResumeReplayAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Whether a former PostgreSQL primary provably has commits that its successor lacks.</summary>
-    /// <param name="successor">The successor.</param>
-    /// <param name="firstOwnXid">The successor has none of its transactions from this ID on.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    Task<bool> HasOwnCommitsAsync(InstanceKey successor, long firstOwnXid, CancellationToken cancellationToken) =>
-        Task.FromResult(false);
-
-    /// <summary>Stops and starts the receiver, so that a hung or cut connection to the source shows itself. Received transactions are kept.</summary>
-    Task ReconnectReceiverAsync(CancellationToken cancellationToken);
-
-    /// <summary>What the receiver has heard of its source; null where it is not connected, or does not tell.</summary>
-    Task<ReceiverProgress?> ReadReceiverProgressAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<ReceiverProgress?>(null);
-
     /// <summary>Forgets the source for good.</summary>
     Task ResetReplicationAsync(CancellationToken cancellationToken);
 
@@ -88,12 +59,6 @@ public partial interface IInstanceSession : IAsyncDisposable
     Task SetReadOnlyAsync(bool readOnly, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Ends the connections of all who could write, each on its own: one that may not be ended keeps no other. Replication stays, and so do the manager's own connections.
-    /// </summary>
-    /// <returns>How many were ended, and who could not be.</returns>
-    Task<EndedClients> KillClientConnectionsAsync(CancellationToken cancellationToken);
-
-    /// <summary>
     /// Lets the server run its scheduled events as a primary, or keeps them from writing as on a replica. Those that were off as a primary stay off.
     /// Nothing happens on servers that have none.
     /// </summary>
@@ -101,14 +66,6 @@ public partial interface IInstanceSession : IAsyncDisposable
 
     /// <summary>Gives <see cref="SetEventsAsync"/> the stored states of events, newest first.</summary>
     void RecallEvents(IReadOnlyList<KnownEvent> events) { }
-
-    /// <summary>Waits until the instance has executed <paramref name="gtidSet"/>.</summary>
-    /// <returns>False when it has not within <paramref name="timeout"/>.</returns>
-    Task<bool> WaitForGtidSetAsync(string gtidSet, TimeSpan timeout, CancellationToken cancellationToken);
-
-    /// <summary>Waits until everything received is applied.</summary>
-    /// <returns>False when it is not within <paramref name="timeout"/>.</returns>
-    Task<bool> WaitForRelayLogAppliedAsync(TimeSpan timeout, CancellationToken cancellationToken);
 
     /// <summary>Switches the source side of semi-synchronous replication; nothing happens where it is not available.</summary>
     Task SetSemiSyncSourceAsync(bool enabled, CancellationToken cancellationToken);
@@ -125,27 +82,11 @@ public partial interface IInstanceSession : IAsyncDisposable
     /// <summary>Switches the replica side of semi-synchronous replication; nothing happens where it is not available.</summary>
     Task SetSemiSyncReplicaAsync(bool enabled, CancellationToken cancellationToken);
 
-    /// <summary>Reads the credentials that the instance replicates with: ReplicationCredentialsQuery, else the server's own record.</summary>
-    /// <returns>Null when they cannot be read.</returns>
-    Task<ReplicationCredentials?> ReadReplicationCredentialsAsync(CancellationToken cancellationToken);
-
-    /// <summary>Waits until the instance has executed its source's log up to <paramref name="position"/>.</summary>
-    /// <returns>False when it has not within <paramref name="timeout"/>.</returns>
-    Task<bool> WaitForPositionAsync(BinlogCoordinates position, TimeSpan timeout, CancellationToken cancellationToken);
-
     /// <summary>Ends the statement that a connection runs; the connection stays. Nothing happens where it is gone.</summary>
     /// <param name="connectionId">Number of the connection (MySQL: process id).</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>Whether there was such a connection.</returns>
     Task<bool> KillQueryAsync(long connectionId, CancellationToken cancellationToken);
-
-    /// <summary>The commit on a MariaDB primary that has waited longest, for at least a second; null for none.</summary>
-    Task<WaitingCommit?> FindWaitingCommitAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<WaitingCommit?>(null);
-
-    /// <summary>Lets a waiting commit succeed. The caller must have proof that a replica has received it.</summary>
-    /// <returns>False if the commit has already ended.</returns>
-    Task<bool> ReleaseCommitAsync(WaitingCommit commit, CancellationToken cancellationToken) => Task.FromResult(false);
 
     /// <summary>
     /// Puts the replica aside: its source's host gets <see cref="InstanceKey.DetachedPrefix"/> in front, so that it cannot follow anybody by accident.
@@ -159,17 +100,4 @@ public partial interface IInstanceSession : IAsyncDisposable
 
     /// <summary>Makes the replica apply everything <paramref name="seconds"/> later than its source; 0 is at once. The applier is left stopped, and the receiver too where the server wants that.</summary>
     Task SetDelayAsync(long seconds, CancellationToken cancellationToken);
-
-    /// <summary>The position at which the server's oldest WAL segment begins; null if the engine cannot tell.</summary>
-    Task<long?> ReadOldestWalAsync(CancellationToken cancellationToken) => Task.FromResult<long?>(null);
-
-    /// <summary>The server's slots, WAL senders and standby settings; null if the engine has none.</summary>
-    Task<StreamingSetup?> ReadStreamingSetupAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<StreamingSetup?>(null);
-
-    /// <summary>Why the server would ignore a reload of its configuration; null if no reason is visible. Changes nothing.</summary>
-    Task<string?> FindReloadProblemAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
-
-    /// <summary>Reloads the server's configuration files, and throws unless the server applies them.</summary>
-    Task ProveReloadAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

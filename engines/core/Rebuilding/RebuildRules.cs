@@ -12,7 +12,10 @@ public static class RebuildRules
 
     /// <summary>The primary if it answers, and accepts writes or is paused for a copy; otherwise null.</summary>
     public static ClusterMember? WorkingPrimary(ClusterTopology topology) =>
-        topology.Primary is { IsLastCheckValid: true, IsDemoted: false } primary && (!primary.Snapshot.IsReadOnly || IsPausedForCopy(primary)) ? primary : null;
+        topology.Primary is { IsLastCheckValid: true, IsDemoted: false } primary
+        && (!primary.Snapshot.IsReadOnly || IsPausedForCopy(primary))
+            ? primary
+            : null;
 
     /// <summary>Whether a primary's writes are stopped so that it can be copied, and return once a replica follows it.</summary>
     public static bool IsPausedForCopy(ClusterMember primary) =>

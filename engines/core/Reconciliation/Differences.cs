@@ -62,7 +62,8 @@ public static class Differences
         }
         if (BlocksItsCopy(topology, primary))
         {
-            var description = $"{primary.Key} cannot be copied while its commits wait, and no replica acknowledges them.";
+            var description =
+                $"{primary.Key} cannot be copied while its commits wait, and no replica acknowledges them.";
             differences.Add(new(primary.Key, DifferenceKind.BlockedCopy, description));
         }
 
@@ -96,7 +97,8 @@ public static class Differences
         {
             { Snapshot.Replication: { } channel } when IsStoppedOnPurpose(channel) =>
                 $"Replication is stopped on {member.Key}.",
-            { Snapshot: { IsReadOnly: true, Replication.ApplierErrorNumber: not 0 } } => $"Replication is stopped on {member.Key}.",
+            { Snapshot: { IsReadOnly: true, Replication.ApplierErrorNumber: not 0 } } =>
+                $"Replication is stopped on {member.Key}.",
             { Key.Engine: DatabaseEngine.OpenGauss } => "Ham4Db does not change the settings of openGauss.",
             _ => null,
         };

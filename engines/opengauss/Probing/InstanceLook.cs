@@ -155,7 +155,10 @@ internal sealed class InstanceLook(
                 ProbeFailureKind.Refused,
                 $"{key} is down, according to its agent: {AgentStatus.Describe(instance)}."
             )
-            { IsDown = true, IsRestarting = instance.Process?.WasShutDown == true, },
+            {
+                IsDown = true,
+                IsRestarting = instance.Process?.WasShutDown == true,
+            },
             { Answers: false, LoginProblem.Length: > 0 } => new(
                 ProbeFailureKind.AccessDenied,
                 $"{key}: {AgentStatus.Clean(instance.LoginProblem)}"

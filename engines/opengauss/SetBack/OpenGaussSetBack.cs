@@ -111,7 +111,13 @@ internal sealed class OpenGaussSetBack(
         }
         var warnings = await base.FollowAsync(key, source, order, limit, cancellationToken);
         if (
-            !await look.UntilAsync(key, now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken, now => FollowsAnother(key, now, source))
+            !await look.UntilAsync(
+                key,
+                now => look.Follows(key, now, source),
+                options.FollowTimeout,
+                cancellationToken,
+                now => FollowsAnother(key, now, source)
+            )
         )
         {
             throw new InstanceOperationException(
@@ -130,8 +136,6 @@ internal sealed class OpenGaussSetBack(
     /// <inheritdoc/>
     /// <remarks>One that is fenced may run as a standby to see whether it follows; it is not one yet.</remarks>
     protected override bool IsStandby(Instance instance) => AgentStatus.IsStandby(instance) && !instance.Fenced;
-
-    
 
     private static bool HasDiverged(Instance instance) =>
         instance is { State: State.NeedRepair, Detail: not (Detail.Disconnected or Detail.Connecting) };
@@ -191,7 +195,10 @@ internal sealed class OpenGaussSetBack(
             },
             options.RejoinTimeout,
             cancellationToken,
-            instance => HasDiverged(instance) || instance.Process is not { Alive: true } || FollowsAnother(key, instance, source)
+            instance =>
+                HasDiverged(instance)
+                || instance.Process is not { Alive: true }
+                || FollowsAnother(key, instance, source)
         );
     }
 }

@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Instrumentation;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.History;
 
@@ -47,6 +49,19 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
 
     /// <summary>The step that makes the old primary of an aborted switchover writable again.</summary>
     public const string UndoDemotion = "undo-demotion";
+
+    private static readonly TimeSpan BriefWait = TimeSpan.FromMilliseconds(200);
+
+    private readonly ConcurrentDictionary<string, bool> _hurried = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Lets the steps of a switchover run even if the store does not take their records. Its promotion must be on
+    /// record, because any later manager concludes from that what may have followed.
+    /// </summary>
+    public void BeginHurry(FencingToken ticket) => _hurried[ticket.Uid] = true;
+
+    /// <summary>Makes steps wait for their records again.</summary>
+    public void EndHurry(FencingToken ticket) => _hurried.TryRemove(ticket.Uid, out _);
 
     /// <summary>The targets of the steps of a kind that a recovery has begun, also in a process that has died.</summary>
     public async Task<IReadOnlySet<InstanceKey>> BegunAsync(
@@ -111,7 +126,8 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
             Error: ""
         );
         // A stalled store ignores the token, and a write stop must end at its deadline.
-        await store.Steps.SaveAsync(record, cancellationToken).WaitAsync(cancellationToken);
+        var beginning = store.Steps.SaveAsync(record, cancellationToken);
+        await (_hurried.ContainsKey(ticket.Uid) ? WaitBrieflyAsync(beginning) : beginning.WaitAsync(cancellationToken));
         try
         {
             await run();
@@ -133,8 +149,32 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
         finally
         {
             metrics.Stepped(step, record.Error.Length == 0, (record.EndedAt ?? record.StartedAt) - record.StartedAt);
-            await SaveEndAsync(record, cancellationToken);
+            await (
+                _hurried.ContainsKey(ticket.Uid)
+                    ? WaitBrieflyAsync(SaveAfterAsync(beginning, record))
+                    : SaveEndAsync(record, cancellationToken)
+            );
         }
+    }
+
+    private async Task WaitBrieflyAsync(Task saving)
+    {
+        try
+        {
+            await saving.WaitAsync(BriefWait, time);
+        }
+        catch (Exception exception) when (exception is TimeoutException or StoreUnavailableException)
+        {
+            // The step goes on. The end of the recovery closes a record that was left open.
+        }
+    }
+
+    private async Task SaveAfterAsync(Task beginning, RecoveryStepRecord record)
+    {
+        await beginning.ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+        );
+        await store.Steps.SaveAsync(record, CancellationToken.None);
     }
 
     private async Task SaveEndAsync(RecoveryStepRecord record, CancellationToken cancellationToken)

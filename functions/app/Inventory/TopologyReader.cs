@@ -151,7 +151,9 @@ public sealed class TopologyReader(
                     UsesPseudoGtid = snapshot.UsesPseudoGtid || member.Snapshot.UsesPseudoGtid,
                     ScheduledEvents = KnownEvent.Merge(member.Snapshot.ScheduledEvents, snapshot.ScheduledEvents),
                     ServerNumber = OwnNumber(member.Snapshot, snapshot),
- SemiSync = IsFencedPrimary(member.Snapshot, snapshot) ? member.Snapshot.SemiSync : snapshot.SemiSync,
+                    SemiSync = IsFencedPrimary(member.Snapshot, snapshot)
+                        ? member.Snapshot.SemiSync
+                        : snapshot.SemiSync,
                 },
                 IsLastCheckValid = true,
                 IsLastCheckPartial = false,
@@ -282,7 +284,7 @@ public sealed class TopologyReader(
             Snapshot = TermView.Granted(member, members, state),
             IsRebuilding = isRebuilding,
             IsDonor = state.IsDonor(member.Key),
- HoldsTerm = state.Term?.Key == member.Key,
+            HoldsTerm = state.Term?.Key == member.Key,
             HoldsProtectedTerm = state.Term is { IsProtected: true } term && term.Key == member.Key,
             HasDeparted = state.Desired.Find(member.Key) is { HasDeparted: true },
             InMaintenance = isRebuilding || state.Maintenance.GetValueOrDefault(row)?.IsActive(now) == true,

@@ -72,7 +72,7 @@ public sealed class PseudoGtidInjector(
         {
             await using var session = await engines
                 .For(primary.Key)
-                .OpenSessionAsync(primary.Key, ConnectTimeout, cancellationToken);
+                .OpenUnfencedAsync(primary.Key, ConnectTimeout, cancellationToken);
             // Whoever holds it may be about to take the role away.
             if (!await session.TryLockAsync(FencingToken.LockNameOf(cluster.Id), TimeSpan.Zero, cancellationToken))
             {

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Operations;
+using Ham4Db.Core.Ports;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Operations.Steps;
 using Ham4Db.Functions.Recovery.Fencing;
@@ -51,11 +52,20 @@ public sealed class StepExecutor(
                     stop =>
                         step.Action == StepAction.Writable
                             ? GrantAsync(target, stop)
-                            : RunActionAsync(new StepRun(ticket, step, session, engines), stop),
+                            : RunActionAsync(
+                                new StepRun(ticket, step, session, engines) { ReconnectAsync = ReconnectAsync },
+                                stop
+                            ),
                     cancellationToken
                 ),
             cancellationToken
         );
+
+        async Task ReconnectAsync(Func<IInstanceSession, Task> change, CancellationToken stop)
+        {
+            await using var again = await guard.OpenAsync(ticket, step.Target, stop);
+            await again.ApplyAsync(change, stop);
+        }
     }
 
     // Outside a protected cluster, the operator may have no replica left and wants commits that do not wait.

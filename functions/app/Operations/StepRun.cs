@@ -14,6 +14,9 @@ public sealed record StepRun(FencingToken Ticket, OperationStep Step, IInstanceS
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ApplyTimeout = TimeSpan.FromSeconds(120);
 
+    /// <summary>Makes changes over a new fenced session on the target, after the first one was lost.</summary>
+    public required Func<Func<IInstanceSession, Task>, CancellationToken, Task> ReconnectAsync { get; init; }
+
     /// <summary>Looks at another instance.</summary>
     /// <exception cref="InstanceUnreachableException">It does not answer.</exception>
     public async Task<InstanceSnapshot> ProbeAsync(InstanceKey key, CancellationToken cancellationToken)

@@ -321,7 +321,7 @@ public sealed class RebuildPlanning(
         {
             await using var session = await engines
                 .For(donor.Key)
-                .OpenSessionAsync(donor.Key, Evidence.Patient, cancellationToken);
+                .OpenUnfencedAsync(donor.Key, Evidence.Patient, cancellationToken);
             if (await session.Binlog.WhyNotCloneAsync(cancellationToken) is { } reason)
             {
                 throw new InstanceOperationException($"{reason}.");

@@ -2,13 +2,11 @@ using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Rebuilding;
@@ -20,6 +18,7 @@ public sealed class ReplicaAttachment(
     EngineRegistry engines,
     ReplicationCredentialSource credentials,
     Discovery discovery,
+    FencedSessionFactory sessions,
     TimeProvider time
 )
 {
@@ -141,29 +140,47 @@ public sealed class ReplicaAttachment(
             return;
         }
         var account = await credentials.FindAsync(topology, cancellationToken);
-        await using var session = await engines.For(key).OpenSessionAsync(key, Timeout, cancellationToken);
-        // If this process is suspended after the check below, the server closes the session before a late change.
-        await session.LimitSilenceAsync(FailoverTimeouts.PromotionSessionIdle, cancellationToken);
-        var hasLock = await session.TryLockAsync(
-            FencingToken.LockNameOf(topology.ClusterId),
+        var busy = $"Another recovery or operation is working on {key}.";
+        var (opened, hasLock) = await sessions.OpenWhileAsync(
+            topology.ClusterId,
+            key,
+            state => IsAttaching(state, rebuild) ? null : busy,
             Timeout,
             cancellationToken
         );
-        var state = await store.States.GetAsync(topology.ClusterId, cancellationToken);
-        if (
-            !hasLock
-            || state.ActiveRecovery is not null
-            || !state.Rebuilds.Any(stored => stored.Uid == rebuild.Uid && stored.Phase == RebuildPhase.Attach)
-        )
+        await using var fenced = opened;
+        if (!hasLock)
         {
-            throw new InstanceOperationException($"Another recovery or operation is working on {key}.");
+            throw new InstanceOperationException(busy);
         }
+
+        await fenced.ApplyAsync(
+            session => AttachAsync(session, topology, rebuild, server, isPointed, account, cancellationToken),
+            cancellationToken
+        );
+    }
+
+    private static bool IsAttaching(ClusterState state, RebuildRecord rebuild) =>
+        state.ActiveRecovery is null
+        && state.Rebuilds.Any(stored => stored.Uid == rebuild.Uid && stored.Phase == RebuildPhase.Attach);
+
+    private static async Task AttachAsync(
+        IInstanceSession session,
+        ClusterTopology topology,
+        RebuildRecord rebuild,
+        InstanceSnapshot server,
+        bool isPointed,
+        ReplicationCredentials? account,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = server.Key;
         var isNew = key.Engine == DatabaseEngine.MySql && !server.IsReplica;
         if (key.Engine == DatabaseEngine.MySql)
         {
             await PrepareMySqlAsync(session, server, topology, cancellationToken);
         }
-        if (isAttached)
+        if (isPointed && Replicates(server))
         {
             return;
         }

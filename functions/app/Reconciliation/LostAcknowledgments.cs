@@ -65,7 +65,7 @@ public sealed class LostAcknowledgments(
     {
         await using var session = await engines
             .For(primary)
-            .OpenSessionAsync(primary, Evidence.Patient, cancellationToken);
+            .OpenUnfencedAsync(primary, Evidence.Patient, cancellationToken);
         var commit = await session.FindWaitingCommitAsync(cancellationToken);
         if (commit is null)
         {

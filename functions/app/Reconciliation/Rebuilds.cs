@@ -46,12 +46,15 @@ public sealed class Rebuilds(
         {
             // What refused the last plan may have ended with another rebuild or a recovery, and commits may be waiting.
             var situation = $"{state.Epoch} {state.Demoted.Count} {string.Join(' ', due)}";
-            var isStarted = await starts.StartAsync( $"auto-rebuild:{new DurableKey(cluster.Id, state.Generation)}",
+            var isStarted = await starts.StartAsync(
+                $"auto-rebuild:{new DurableKey(cluster.Id, state.Generation)}",
                 DurableNames.AutoRebuild,
                 cluster.Id,
                 client,
-                cancellationToken, situation == _plannedFor ? PlanAgain : PlanAfterChange );
- _plannedFor = isStarted ? situation : _plannedFor;
+                cancellationToken,
+                situation == _plannedFor ? PlanAgain : PlanAfterChange
+            );
+            _plannedFor = isStarted ? situation : _plannedFor;
         }
     }
 }

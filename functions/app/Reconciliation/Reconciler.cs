@@ -106,7 +106,9 @@ public sealed class Reconciler(
             return desired;
         }
 
-        var members = desired.Members.Select(entry => stopped.Contains(entry.Key) ? entry with { WasInterrupted = true } : entry);
+        var members = desired.Members.Select(entry =>
+            stopped.Contains(entry.Key) ? entry with { WasInterrupted = true } : entry
+        );
         return desired with { Members = [.. members] };
     }
 

@@ -45,7 +45,8 @@ public sealed class Rejoins(
 
         var ticket = new FencingToken(cluster.Id, uid, cluster.State.Epoch);
         var isRepeated = _attempts.GetValueOrDefault(member.Key) == uid;
-        var isStarted = await starts.StartAsync( RejoinInstance.InstanceId(cluster.Id, member.Key, cluster.State.Generation),
+        var isStarted = await starts.StartAsync(
+            RejoinInstance.InstanceId(cluster.Id, member.Key, cluster.State.Generation),
             DurableNames.RejoinInstance,
             new RejoinRequest(ticket, member.Key, topology.Primary!.Key)
             {
@@ -54,11 +55,12 @@ public sealed class Rejoins(
             },
             client,
             cancellationToken,
-            isReplica && isRepeated ? ReplicaAgain : null );
- if (isStarted)
-{
-_attempts[member.Key] = uid;
-}
+            isReplica && isRepeated ? ReplicaAgain : null
+        );
+        if (isStarted)
+        {
+            _attempts[member.Key] = uid;
+        }
     }
 
     /// <summary>Ends the demotion of a server that somebody else has made a replica and then the primary.</summary>

@@ -21,7 +21,9 @@ internal static class TermLearner
 
         return term with
         {
-            IsProtected = protection.IsProtected || (term.IsProtected && protection.IsOnlyImpaired() && !CommitsAlone(topology, term)),
+            IsProtected =
+                protection.IsProtected
+                || (term.IsProtected && protection.IsOnlyImpaired() && !CommitsAlone(topology, term)),
         };
     }
 

@@ -12,7 +12,16 @@ namespace Ham4Db.Functions.Routing;
 public sealed class RouteDecisions(FleetStore store, HookEvents hooks, Ham4DbOptions options, TimeProvider time)
 {
     /// <summary>Records a promotion, unless a later epoch has decided already.</summary>
-    public Task<ClusterRoute?> PromoteAsync(FencingToken ticket, RecoveryPlan plan, CancellationToken cancellationToken)
+    /// <param name="ticket">The recovery.</param>
+    /// <param name="plan">Its plan, whose candidate has been promoted.</param>
+    /// <param name="onDecided">Gets the route before it is stored, because clients must not wait for the store.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public Task<ClusterRoute?> PromoteAsync(
+        FencingToken ticket,
+        RecoveryPlan plan,
+        Action<ClusterRoute> onDecided,
+        CancellationToken cancellationToken
+    )
     {
         return store.Routes.DecideAsync(ticket.ClusterId, DecideAsync, cancellationToken);
 
@@ -38,7 +47,10 @@ public sealed class RouteDecisions(FleetStore store, HookEvents hooks, Ham4DbOpt
                 RecoveryUid = ticket.Uid,
                 IsPlanned = plan.Kind == RecoveryKind.PlannedTakeover,
             };
-            return await WithEventAsync(moved, plan.OldPrimary, cancellationToken);
+            var decided = await WithEventAsync(moved, plan.OldPrimary, cancellationToken);
+            store.Routes.Anticipate(decided);
+            onDecided(decided);
+            return decided;
         }
     }
 

@@ -7,19 +7,28 @@ using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Sessions;
 
-/// <summary>A session on an instance that a recovery or an operation changes. Before every change the epoch must still be its own, and the session holds the cluster's lock on that server.</summary>
+/// <summary>
+/// The only way to change a server. The session holds the cluster's lock there, and hands out its changing half only
+/// after a check that its owner is still in charge.
+/// </summary>
+/// <param name="session">The connection.</param>
+/// <param name="ticket">The recovery or operation under which steps are recorded.</param>
+/// <param name="ensureInChargeAsync">Throws unless the owner may still change the server.</param>
+/// <param name="timeline">Records steps.</param>
 public sealed class FencedSession(
     IInstanceSession session,
     FencingToken ticket,
-    FleetStore store,
+    Func<CancellationToken, Task<ClusterState>> ensureInChargeAsync,
     RecoveryTimeline timeline
 ) : IAsyncDisposable
 {
+    private bool _isAuthorized;
+
     /// <summary>The instance.</summary>
     public InstanceKey Key => session.Key;
 
     /// <summary>The session, for reading.</summary>
-    public IInstanceSession Session => session;
+    public IUnfencedSession Session => session;
 
     /// <summary>Makes one change and records it.</summary>
     /// <exception cref="RecoverySupersededException">The recovery or operation is no longer the one in charge.</exception>
@@ -47,10 +56,39 @@ public sealed class FencedSession(
             cancellationToken
         );
 
-    /// <summary>Throws unless the recovery or operation is the one in charge.</summary>
+    /// <summary>Makes a change that the timeline does not show.</summary>
+    /// <exception cref="RecoverySupersededException">The owner is no longer in charge.</exception>
+    public async Task ApplyAsync(Func<IInstanceSession, Task> change, CancellationToken cancellationToken)
+    {
+        await EnsureInChargeAsync(cancellationToken);
+        await change(session);
+    }
+
+    /// <summary>
+    /// Completes or reverts a change of this session without a second check, so that a stalled store cannot hold it up.
+    /// </summary>
+    /// <exception cref="RecoverySupersededException">Nothing was checked yet, and the owner is no longer in charge.</exception>
+    public async Task FollowUpAsync(Func<IInstanceSession, Task> change, CancellationToken cancellationToken)
+    {
+        if (!_isAuthorized)
+        {
+            await EnsureInChargeAsync(cancellationToken);
+        }
+
+        await change(session);
+    }
+
+    /// <summary>Throws unless the owner is in charge.</summary>
     /// <exception cref="RecoverySupersededException">It is not.</exception>
-    public Task<ClusterState> EnsureInChargeAsync(CancellationToken cancellationToken) =>
-        EnsureInChargeAsync(store, ticket, cancellationToken);
+    public async Task<ClusterState> EnsureInChargeAsync(CancellationToken cancellationToken)
+    {
+        var state = await ensureInChargeAsync(cancellationToken);
+        _isAuthorized = true;
+        return state;
+    }
+
+    /// <summary>Replaces the check of the store, because the caller has just proven its locks on the servers.</summary>
+    internal void AuthorizeByLocks() => _isAuthorized = true;
 
     /// <summary>What this server, the primary, needs to accept writes again.</summary>
     /// <exception cref="RecoverySupersededException">The recovery or operation is no longer the one in charge.</exception>

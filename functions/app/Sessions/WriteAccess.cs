@@ -10,9 +10,19 @@ internal static class WriteAccess
     /// <param name="grant">What must hold before the first commit.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="InstanceOperationException">The server refuses, or the locks were lost.</exception>
-    public static async Task GrantAsync(FencedSession server, WriteGrant grant, CancellationToken cancellationToken)
+    public static Task GrantAsync(FencedSession server, WriteGrant grant, CancellationToken cancellationToken) =>
+        server.FollowUpAsync(session => GrantAsync(session, grant, cancellationToken), cancellationToken);
+
+    /// <summary>Makes a server read-only.</summary>
+    public static Task RevokeAsync(IInstanceSession session, CancellationToken cancellationToken) =>
+        SetAsync(session, readOnly: true, cancellationToken);
+
+    private static async Task GrantAsync(
+        IInstanceSession session,
+        WriteGrant grant,
+        CancellationToken cancellationToken
+    )
     {
-        var session = server.Session;
         await grant.Commits.ApplyAsync(session, cancellationToken);
 
         // If this process dies now, the next one finds a candidate without a source that has its durability.
@@ -28,10 +38,6 @@ internal static class WriteAccess
 
         await SetAsync(session, readOnly: false, cancellationToken);
     }
-
-    /// <summary>Makes a server read-only.</summary>
-    public static Task RevokeAsync(IInstanceSession session, CancellationToken cancellationToken) =>
-        SetAsync(session, readOnly: true, cancellationToken);
 
 #pragma warning disable RS0030 // This is the call that the ban leaves.
     private static Task SetAsync(IInstanceSession session, bool readOnly, CancellationToken cancellationToken) =>

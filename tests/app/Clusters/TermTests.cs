@@ -75,9 +75,26 @@ public sealed class TermTests
     {
         var protection = new ClusterProtection(IsProtected: false, [new(lack, "", "", [])]);
 
-        var learned = Learn(Open with { IsProtected = wasProtected }, Server(Started, isReadOnly: false), protection)!;
+        var learned = Learn(
+            Open with
+            {
+                IsProtected = wasProtected,
+            },
+            Waiting(Server(Started, isReadOnly: false)),
+            protection
+        )!;
 
         Assert.Equal(expected, learned.IsProtected);
+    }
+
+    [Fact]
+    public void A_writer_whose_commits_do_not_wait_ends_the_protection()
+    {
+        var protection = new ClusterProtection(IsProtected: false, [new("commits-do-not-wait", "", "", [])]);
+
+        var learned = Learn(Open with { IsProtected = true }, Server(Started, isReadOnly: false), protection)!;
+
+        Assert.False(learned.IsProtected);
     }
 
     [Theory]
@@ -103,6 +120,17 @@ public sealed class TermTests
             StartedAt = startedAt,
             IsReadOnly = isReadOnly,
             SemiSync = new() { IsAvailable = true },
+        };
+
+    private static InstanceSnapshot Waiting(InstanceSnapshot server) =>
+        server with
+        {
+            SemiSync = new()
+            {
+                SourceEnabled = true,
+                SourceActive = true,
+                WaitForReplicaCount = 1,
+            },
         };
 
     private static Term? Learn(Term? term, InstanceSnapshot server, ClusterProtection? protection = null)

@@ -58,17 +58,27 @@ public sealed class ForgetTransactionsStepTests
         var action = ActivatorUtilities.CreateInstance<ForgetTransactionsStep>(host.Services, TimeProvider.System);
         return (server, RunAsync);
 
-        async Task RunAsync()
+        Task RunAsync() =>
+            ConnectAsync(
+                session =>
+                    action.RunAsync(
+                        new StepRun(ticket, step, session, new EngineRegistry([host.Fleet]))
+                        {
+                            ReconnectAsync = ConnectAsync,
+                        },
+                        ApiHost.Cancellation
+                    ),
+                ApiHost.Cancellation
+            );
+
+        async Task ConnectAsync(Func<IInstanceSession, Task> use, CancellationToken cancellationToken)
         {
             await using var session = await host.Fleet.OpenSessionAsync(
                 keys[1],
                 TimeSpan.FromSeconds(1),
-                ApiHost.Cancellation
+                cancellationToken
             );
-            await action.RunAsync(
-                new StepRun(ticket, step, session, new EngineRegistry([host.Fleet])),
-                ApiHost.Cancellation
-            );
+            await use(session);
         }
     }
 }

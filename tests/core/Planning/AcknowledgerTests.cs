@@ -116,6 +116,31 @@ public class AcknowledgerTests
         Assert.Equal(BlockerCode.MayBeWritable, refusal?.Code);
     }
 
+    [Theory]
+    [InlineData(true, 0, true)]
+    [InlineData(true, 2, false)]
+    [InlineData(false, 0, false)]
+    public void What_only_a_protected_primary_without_replicas_has_is_no_loss(
+        bool isProtected,
+        int connected,
+        bool isExecutable
+    )
+    {
+        var fleet = TestFleet
+            .MariaDb(2)
+            .Has("0-1-10", 2, 3)
+            .Executed("0-1-12", 1)
+            .Snapshot([2, 3], s => s with { SemiSync = new() { ReplicaEnabled = true } })
+            .Snapshot([1], s => s with { SemiSync = Waiting(1) with { ConnectedReplicas = connected } })
+            .Member([1], m => m with { HoldsProtectedTerm = isProtected })
+            .Dead(1);
+
+        var policy = new RecoveryPolicy { DataLoss = DataLossPolicy.Require };
+        var plan = RecoveryPlanner.PlanDeadPrimary(fleet.Topology, TestFleet.Key(1), policy);
+
+        Assert.Equal(isExecutable, plan.IsExecutable);
+    }
+
     static SemiSyncStatus Waiting(int count) =>
         new()
         {

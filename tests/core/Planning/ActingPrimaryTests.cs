@@ -47,6 +47,22 @@ public sealed class ActingPrimaryTests
         Assert.Equal(DemotionVerdict.Stands, Judge(fleet.Downtimed(3), moved: [2]));
     }
 
+    [Theory]
+    [InlineData(true, DemotionVerdict.Stands)]
+    [InlineData(false, DemotionVerdict.IsPrimary)]
+    public void One_that_lacks_commits_of_its_successor_is_accepted_only_if_it_was_made_writable(
+        bool isReadOnly,
+        DemotionVerdict expected
+    )
+    {
+        var fleet = Demoted()
+            .Has("1:1-10", 1, 2)
+            .Has("1:1-10,2:1-5", 3)
+            .Snapshot([1], s => s with { IsReadOnly = isReadOnly });
+
+        Assert.Equal(expected, Judge(fleet));
+    }
+
     private static TestFleet Demoted() => TestFleet.Oracle(2).Member([1], m => m with { IsDemoted = true });
 
     private static TestFleet Promoted() => Demoted().Snapshot([2], s => s with { Replication = null });

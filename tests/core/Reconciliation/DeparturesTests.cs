@@ -45,6 +45,17 @@ public sealed class DeparturesTests
         Assert.Equal(hasDeparted, plan.IsExecutable);
     }
 
+    [Fact]
+    public void It_is_neither_the_primary_nor_a_successor_while_the_primary_is_replaced()
+    {
+        var fleet = SplitOff(Learned()).Member([4], m => m with { HasDeparted = true }).Dead(1);
+        var topology = fleet.Member([1], m => m with { IsDemoted = true }).Topology;
+        var replicas = Array.ConvertAll([2, 3, 4], TestFleet.Key);
+
+        Assert.Equal(TestFleet.Key(1), topology.Primary?.Key);
+        Assert.Null(ForeignPromotion.Find(topology, TestFleet.Key(1), replicas, replicas, own: []));
+    }
+
     private static TestFleet Learned() => TestFleet.Oracle().Learn();
 
     private static TestFleet SplitOff(TestFleet fleet) =>

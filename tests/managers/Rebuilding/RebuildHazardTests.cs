@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
+using MySqlConnector;
 
 namespace Ham4Db.Managers.Tests.Rebuilding;
 
@@ -37,10 +38,19 @@ public sealed class RebuildHazardTests
         var (source, replica) = engine == "mysql" ? ("source", "replica") : ("master", "slave");
         await using var lab = await RebuildLab.StartAsync(engine, isPair: true);
         await lab.QueryAsync(1, $"SET GLOBAL rpl_semi_sync_{replica}_enabled = ON; STOP REPLICA; START REPLICA");
-        await lab.QueryAsync(0, $"SET GLOBAL rpl_semi_sync_{source}_timeout = 3600000, GLOBAL rpl_semi_sync_{source}_enabled = ON");
+        await lab.QueryAsync(
+            0,
+            $"SET GLOBAL rpl_semi_sync_{source}_timeout = 3600000, GLOBAL rpl_semi_sync_{source}_enabled = ON"
+        );
         await lab.Manager.RunAsync("desired", lab.Address(0), "--acknowledgers", "1", "--when-too-few", "block");
+        await lab.QueryAsync(0, "CREATE USER app; GRANT INSERT ON shop.* TO app");
         await lab.QueryAsync(1, "STOP REPLICA");
-        var waiting = lab.WriteAsync("never acknowledged");
+        await using var client = new MySqlConnection(
+            $"Server=127.0.0.1;Port={lab.Servers[0].Port};User ID=app;Pooling=false;Default Command Timeout=0"
+        );
+        await client.OpenAsync(Token);
+        await using var insert = new MySqlCommand("INSERT INTO shop.orders VALUES (-1, 'never acknowledged')", client);
+        var waiting = insert.ExecuteNonQueryAsync(Token);
         await lab.WaitForClusterAsync("commits-blocked");
 
         await lab.Manager.RunAsync("rebuild", lab.Address(1), "--confirm");
@@ -53,7 +63,8 @@ public sealed class RebuildHazardTests
         Assert.Equal("1", await lab.QueryAsync(0, $"SELECT @@global.rpl_semi_sync_{source}_enabled + 0"));
     }
 
-    [Theory(Skip = Long, SkipUnless = nameof(RunsAll)), InlineData("mariadb"), InlineData("mysql")] public async Task A_copy_that_was_written_to_is_exchanged_for_the_old_data(string engine)
+    [Theory(Skip = Long, SkipUnless = nameof(RunsAll)), InlineData("mariadb"), InlineData("mysql")]
+    public async Task A_copy_that_was_written_to_is_exchanged_for_the_old_data(string engine)
     {
         await using var lab = await RebuildLab.StartAsync(engine);
         var script = Path.Combine(lab.Folder(1), "init.sql");

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
 using Ham4Db.Functions.Common;
@@ -51,6 +52,21 @@ public sealed class ManagerTests
         var promoted = Assert.Single(fleet.Topology.ToldToFailOver());
         Assert.Single(both, recovery => recovery.Status == RecoveryStatus.Succeeded);
         await fleet.WaitForSourceAsync(3 - promoted, promoted);
+    }
+
+    [Fact]
+    public async Task A_manager_whose_store_is_behind_the_agents_catches_up_with_their_epoch()
+    {
+        const long Epoch = 50;
+        await using var fleet = await OpenGaussFleet.StartAsync(Three);
+        var agent = fleet.Services.GetRequiredService<EngineRegistry>().For(DatabaseEngine.OpenGauss).Control!;
+        var earlier = new ControlOrder("of-an-earlier-store", Epoch, StartRole.Standby, Source: null);
+
+        await agent.RunAsync(fleet.Key(2), InstanceCommand.Start, earlier, Cancelled);
+
+        await fleet.WaitForAsync("the epoch is the agent's", async () => (await fleet.StateAsync()).Epoch >= Epoch);
+        Assert.Empty((await fleet.HandOverAsync(2)).Errors);
+        Assert.True((await fleet.StateAsync()).LastRecovery!.Epoch > Epoch);
     }
 
     [Fact]

@@ -102,7 +102,11 @@ internal abstract class SimDatabase(Server server, AgentOptions options, SimProc
         await PauseAsync(300, 1500, cancellationToken);
 
         // The clone plugin and mariadb-backup wait for a commit that waits for a replica.
-        await UntilAsync(() => donor is not BinlogServer { HasStuckCommit: true }, TimeSpan.FromMinutes(5), cancellationToken);
+        await UntilAsync(
+            () => donor is not BinlogServer { HasStuckCommit: true },
+            TimeSpan.FromMinutes(5),
+            cancellationToken
+        );
         if (process is not { IsRunning: true } || !World.Network.Connects(server.Host, donor!.Host))
         {
             throw new ActionFailedException("The copy failed: the source cannot be reached.");

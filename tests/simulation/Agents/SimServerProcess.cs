@@ -11,7 +11,12 @@ internal sealed class SimServerProcess(DatabaseOptions options, Server server) :
 {
     public static Postmaster Of(Server server) =>
         server.Phase == ServerPhase.Down
-            ? new(new() { WasShutDown = server is WalServer { HasCrashed: false } }, StartedUnixSeconds: null, Port: null, SocketFolder: null)
+            ? new(
+                new() { WasShutDown = server is WalServer { HasCrashed: false } },
+                StartedUnixSeconds: null,
+                Port: null,
+                SocketFolder: null
+            )
             : new(
                 new()
                 {

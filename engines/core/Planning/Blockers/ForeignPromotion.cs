@@ -47,7 +47,9 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
     )
     {
         var seen = topology
-            .Members.Values.Where(m => m is { IsLastCheckValid: true, HasDeparted: false } && m.Key != old && !own.Contains(m.Key))
+            .Members.Values.Where(m =>
+                m is { IsLastCheckValid: true, HasDeparted: false } && m.Key != old && !own.Contains(m.Key)
+            )
             .ToList();
         if (
             seen.Find(m =>

@@ -20,7 +20,9 @@ public static class ActingPrimary
         IReadOnlyCollection<InstanceKey> moved
     )
     {
-        if (topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true, Snapshot.IsReplica: false } demoted)
+        if (
+            topology.Members.GetValueOrDefault(key) is not { IsLastCheckValid: true, Snapshot.IsReplica: false } demoted
+        )
         {
             return DemotionVerdict.Stands;
         }

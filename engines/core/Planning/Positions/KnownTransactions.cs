@@ -20,7 +20,9 @@ sealed class KnownTransactions
         var none = GtidSet.Empty(kind);
         var starved = IsStarved(context) ? context.Old.Key : (InstanceKey?)null;
         GtidSet SoundOf(ClusterMember member) =>
-            member.Key != starved && context.TransactionsOf(member).Sound is { } sound && sound.Kind == kind ? sound : none;
+            member.Key != starved && context.TransactionsOf(member).Sound is { } sound && sound.Kind == kind
+                ? sound
+                : none;
 
         var walk = new GtidSet[context.Tree.Count];
         foreach (var member in context.Tree)

@@ -96,7 +96,8 @@ internal sealed class WriteLeases(
 
         // A switchover stops the writes itself, and its undo needs a running server.
         return recovery.Kind == RecoveryKind.PlannedTakeover
-            ? steps.Where(step => step.Step == RecoveryTimeline.Promote).All(PromotionOutcomes.WasRefused) || begun.Contains(RecoveryTimeline.UndoDemotion)
+            ? steps.Where(step => step.Step == RecoveryTimeline.Promote).All(PromotionOutcomes.WasRefused)
+                || begun.Contains(RecoveryTimeline.UndoDemotion)
             : begun.Contains(SelfFencingWait.ResumeStep);
     }
 

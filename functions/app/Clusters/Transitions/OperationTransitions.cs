@@ -32,7 +32,7 @@ internal static class OperationTransitions
             ActiveOperation = Record(open, state.Epoch + 1),
             Work = manager.IsShared ? new ManagerWork(open.Order.Uid, manager.Name) : null,
         };
-        
+
         // The reconciler stops a donor's writes only for its copy, so they are owed to it before that happens.
         var request = open.Order.Request;
         var mayStopWrites = request.Kind == OperationKind.Reconcile && state.IsDonor(request.Instance);

@@ -53,7 +53,8 @@ internal sealed class CloneStep(
             await CopyAsync(run, donor, cancellationToken);
         }
 
-        await FollowAsync(run, begun, cancellationToken);
+        await AwaitReturnAsync(run, begun, cancellationToken);
+        await run.ReconnectAsync(session => FollowAsync(run, session, begun, cancellationToken), cancellationToken);
     }
 
     private static async Task CopyAsync(StepRun run, InstanceKey donor, CancellationToken cancellationToken)
@@ -76,15 +77,13 @@ internal sealed class CloneStep(
         }
     }
 
-    private async Task FollowAsync(StepRun run, RecoveryStepRecord begun, CancellationToken cancellationToken)
+    private async Task FollowAsync(
+        StepRun run,
+        IInstanceSession session,
+        RecoveryStepRecord begun,
+        CancellationToken cancellationToken
+    )
     {
-        await using var session = await ReturnedAsync(run, begun, cancellationToken);
-        if (!await session.TryLockAsync(run.Ticket.LockName, ConnectTimeout, cancellationToken))
-        {
-            throw new RecoverySupersededException(
-                $"Another operator holds the lock '{run.Ticket.LockName}' on {run.Step.Target}. Nothing was changed there."
-            );
-        }
         var snapshot = await session.ProbeAsync(cancellationToken);
         if (!await IsCopyAsync(run, snapshot, begun, cancellationToken))
         {
@@ -112,21 +111,16 @@ internal sealed class CloneStep(
     }
 
     /// <summary>Waits until the server has copied everything and has started again since.</summary>
-    private async Task<IInstanceSession> ReturnedAsync(
-        StepRun run,
-        RecoveryStepRecord begun,
-        CancellationToken cancellationToken
-    )
+    private async Task AwaitReturnAsync(StepRun run, RecoveryStepRecord begun, CancellationToken cancellationToken)
     {
         var (awaySince, last) = (time.GetTimestamp(), "");
         while (time.GetElapsedTime(awaySince) < LongestRestart)
         {
-            IInstanceSession? session = null;
             try
             {
-                session = await run
+                await using var session = await run
                     .Engines.For(run.Step.Target)
-                    .OpenSessionAsync(run.Step.Target, ConnectTimeout, cancellationToken);
+                    .OpenUnfencedAsync(run.Step.Target, ConnectTimeout, cancellationToken);
                 if (await session.Binlog.IsCloningAsync(cancellationToken))
                 {
                     awaySince = time.GetTimestamp();
@@ -136,7 +130,7 @@ internal sealed class CloneStep(
                     <= (time.GetUtcNow() - begun.StartedAt).TotalSeconds + 1
                 )
                 {
-                    return session;
+                    return;
                 }
                 last = "The server has not restarted.";
             }
@@ -145,10 +139,6 @@ internal sealed class CloneStep(
                 last = exception.Message;
             }
 
-            if (session is not null)
-            {
-                await session.DisposeAsync();
-            }
             await Task.Delay(Pause, time, cancellationToken);
         }
 

@@ -18,7 +18,6 @@ internal sealed class ForgetTransactionsStep(FleetStore store, LostTransactions 
     private const int Attempts = 5;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     public string Action => StepAction.ForgetTransactions;
 
@@ -70,7 +69,10 @@ internal sealed class ForgetTransactionsStep(FleetStore store, LostTransactions 
                 }
                 else
                 {
-                    await ReplaceAnewAsync(run, history, cancellationToken);
+                    await run.ReconnectAsync(
+                        session => ReplaceAnewAsync(session, history, cancellationToken),
+                        cancellationToken
+                    );
                 }
                 return;
             }
@@ -88,17 +90,12 @@ internal sealed class ForgetTransactionsStep(FleetStore store, LostTransactions 
         }
     }
 
-    private static async Task ReplaceAnewAsync(StepRun run, string history, CancellationToken cancellationToken)
+    private static async Task ReplaceAnewAsync(
+        IInstanceSession session,
+        string history,
+        CancellationToken cancellationToken
+    )
     {
-        await using var session = await run
-            .Engines.For(run.Step.Target)
-            .OpenSessionAsync(run.Step.Target, ConnectTimeout, cancellationToken);
-        if (!await session.TryLockAsync(run.Ticket.LockName, ConnectTimeout, cancellationToken))
-        {
-            throw new RecoverySupersededException(
-                $"Another operator holds the lock '{run.Ticket.LockName}' on {run.Step.Target}. Nothing more was changed there."
-            );
-        }
         await session.StopReplicationAsync(cancellationToken);
         await session.Binlog.ReplaceGtidHistoryAsync(history, cancellationToken);
     }

@@ -4,7 +4,6 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
@@ -18,6 +17,7 @@ public sealed class DemotedPrimaryFencer(
     EngineRegistry engines,
     FleetStore store,
     WriteFence fence,
+    FencedSessionFactory sessions,
     RecoveryTimeline timeline,
     DemotionReview review,
     ReturnedReplicas returned,
@@ -27,7 +27,7 @@ public sealed class DemotedPrimaryFencer(
 )
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
+
     private static readonly TimeSpan IdentityTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LockWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TimeToInstallServer = TimeSpan.FromMinutes(1);
@@ -122,14 +122,17 @@ public sealed class DemotedPrimaryFencer(
     )
     {
         var identity = await IdentifyAsync(engine, snapshot, cancellationToken);
-        await using var session = await engine.OpenSessionAsync(snapshot.Key, ConnectTimeout, cancellationToken);
 
-        // If this process is suspended after the last check below, the server closes the session before a late fence.
-        await session.LimitSilenceAsync(FailoverTimeouts.PromotionSessionIdle, cancellationToken);
-
-        // A recovery that undoes the demotion holds this lock. The fence goes on without it after a while, because a
+        // A recovery that undoes the demotion holds the lock. The fence goes on without it after a while, because a
         // lock that a lost manager left behind must not keep two primaries writable.
-        await session.TryLockAsync(FencingToken.LockNameOf(cluster.Id), LockWait, cancellationToken);
+        var (opened, _) = await sessions.OpenWhileAsync(
+            cluster.Id,
+            snapshot.Key,
+            state => state.Demoted.Any(d => d.Matches(snapshot)) ? null : "Its demotion has ended.",
+            LockWait,
+            cancellationToken
+        );
+        await using var server = opened;
         var demoted = await FindDemotionAsync(snapshot, cancellationToken);
         if (demoted is null)
         {
@@ -142,7 +145,11 @@ public sealed class DemotedPrimaryFencer(
             return;
         }
 
-        var left = await fence.CloseAsync(session, cancellationToken);
+        IReadOnlyList<string> left = [];
+        await server.ApplyAsync(
+            async session => left = await fence.CloseAsync(session, cancellationToken),
+            cancellationToken
+        );
         var rest = left.Count == 0 ? "" : " " + WriteFence.Describe(snapshot.Key, left);
         await AuditAsync(
             snapshot.Key,

@@ -221,7 +221,9 @@ public sealed class RecoveryTrigger(
     private static bool AwaitsItsCopy(ClusterTopology topology, InstanceKey primary) =>
         RebuildRules.IsPausedForCopy(topology.Members[primary])
         && topology.Desired.Durability is { Acknowledgers: > 0, WhenTooFew: ShortfallPolicy.Block }
-        && !topology.ReplicasOf(primary).Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true });
+        && !topology
+            .ReplicasOf(primary)
+            .Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true });
 
     private async Task RefuseAsync(
         RecoveryRequest request,

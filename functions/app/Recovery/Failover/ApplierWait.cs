@@ -21,7 +21,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="InstanceOperationException">It is not, and is not going to be in time.</exception>
     public Task ForReceivedAsync(
-        IInstanceSession session,
+        IUnfencedSession session,
         WaitConditions conditions,
         CancellationToken cancellationToken
     ) =>
@@ -36,7 +36,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     /// <summary>Waits until a set of transactions is executed, which the instance still receives.</summary>
     /// <exception cref="InstanceOperationException">It is not, and is not going to be in time.</exception>
     public Task ForGtidSetAsync(
-        IInstanceSession session,
+        IUnfencedSession session,
         string gtidSet,
         InstanceKey source,
         WaitConditions conditions,
@@ -53,7 +53,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     /// <summary>Waits until the log of an instance's source is executed up to a position.</summary>
     /// <exception cref="InstanceOperationException">It is not, and is not going to be in time.</exception>
     public Task ForPositionAsync(
-        IInstanceSession session,
+        IUnfencedSession session,
         BinlogCoordinates position,
         InstanceKey source,
         WaitConditions conditions,
@@ -70,7 +70,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     /// <summary>Waits for as long as writes may stand still. Clients whose locks may hold the applier up are ended after a moment.</summary>
     /// <returns>Whether it is reached.</returns>
     public static async Task<bool> ForTakeoverAsync(
-        IInstanceSession session,
+        IUnfencedSession session,
         Func<TimeSpan, Task<bool>> waitAsync,
         TimeSpan limit,
         CancellationToken cancellationToken
@@ -89,7 +89,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     }
 
     private async Task WaitAsync(
-        IInstanceSession session,
+        IUnfencedSession session,
         string problem,
         WaitConditions conditions,
         Func<TimeSpan, Task<bool>> waitAsync,
@@ -146,7 +146,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     }
 
     private static async Task<(BinlogCoordinates Executed, string Transactions)> PlaceAsync(
-        IInstanceSession session,
+        IUnfencedSession session,
         CancellationToken cancellationToken
     )
     {

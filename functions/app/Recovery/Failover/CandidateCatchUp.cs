@@ -58,7 +58,10 @@ public sealed class CandidateCatchUp(
         }
         finally
         {
-            await candidate.Session.SetDelayAsync(delay, CancellationToken.None);
+            await candidate.FollowUpAsync(
+                session => session.SetDelayAsync(delay, CancellationToken.None),
+                CancellationToken.None
+            );
         }
     }
 
@@ -127,7 +130,7 @@ public sealed class CandidateCatchUp(
 
         try
         {
-            await using var session = await engines.For(key).OpenSessionAsync(key, DonorTimeout, cancellationToken);
+            await using var session = await engines.For(key).OpenUnfencedAsync(key, DonorTimeout, cancellationToken);
             return await session.WaitForRelayLogAppliedAsync(TimeSpan.Zero, cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
@@ -188,7 +191,7 @@ public sealed class CandidateCatchUp(
     )
     {
         var key = step.Source!.Value;
-        await using var donor = await engines.For(key).OpenSessionAsync(key, DonorTimeout, cancellationToken);
+        await using var donor = await engines.For(key).OpenUnfencedAsync(key, DonorTimeout, cancellationToken);
         await applier.ForReceivedAsync(donor, conditions, cancellationToken);
         var given = await donor.ProbeAsync(cancellationToken);
         if (

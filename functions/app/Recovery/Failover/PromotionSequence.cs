@@ -10,15 +10,25 @@ public static class PromotionSequence
 {
     /// <summary>Forgets the source, takes over the source side of semi-synchronous replication, and only then accepts writes.</summary>
     /// <exception cref="InstanceOperationException">The server refuses, or the claim was lost.</exception>
-    public static async Task RunAsync(
+    public static Task RunAsync(
         FencedSession candidate,
+        RecoveryPlan plan,
+        PrimaryClaim claim,
+        CancellationToken cancellationToken
+    ) =>
+        candidate.FollowUpAsync(
+            session => RunAsync(candidate, session, plan, claim, cancellationToken),
+            cancellationToken
+        );
+
+    private static async Task RunAsync(
+        FencedSession candidate,
+        IInstanceSession session,
         RecoveryPlan plan,
         PrimaryClaim claim,
         CancellationToken cancellationToken
     )
     {
-        var session = candidate.Session;
-
         // Should this process stand still from here on, the server ends the session before anybody else can have the locks of the claim: what is yet to be said is not heard any more.
         await session.LimitSilenceAsync(FailoverTimeouts.PromotionSessionIdle, cancellationToken);
         try

@@ -3,6 +3,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Sessions;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
@@ -34,7 +35,56 @@ public sealed class FencedSessionFactory(
     /// <exception cref="InstanceUnreachableException">It cannot be reached.</exception>
     /// <exception cref="RecoverySupersededException">Another operator holds it.</exception>
     public Task<FencedSession> OpenAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken) =>
-        OpenAsync(ticket, key, endsOwn: false, cancellationToken);
+        OpenAsync(ticket, key, endsOwn: false, InCharge(ticket), cancellationToken);
+
+    /// <summary>Opens an instance for a rejoin, which may go on after its recovery for as long as the epoch stays.</summary>
+    /// <exception cref="InstanceUnreachableException">It cannot be reached.</exception>
+    /// <exception cref="RecoverySupersededException">Another operator holds it.</exception>
+    public Task<FencedSession> OpenForRejoinAsync(
+        FencingToken ticket,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
+    {
+        return OpenAsync(ticket, key, endsOwn: false, While(ticket.ClusterId, WhyNot), cancellationToken);
+
+        string? WhyNot(ClusterState state) =>
+            state.IsRebuilding(key) ? "The server is being rebuilt."
+            : state.Epoch == ticket.Epoch ? null
+            : $"The cluster's epoch is {state.Epoch} and not {ticket.Epoch}: a newer recovery is responsible for {key}.";
+    }
+
+    /// <summary>Opens an instance for work that has no epoch, and that a stored decision allows instead.</summary>
+    /// <param name="clusterId">The cluster.</param>
+    /// <param name="key">The instance.</param>
+    /// <param name="whyNot">Why the decisions no longer allow the work; null if they do.</param>
+    /// <param name="lockWait">How long to wait for the cluster's lock.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The session, and whether it holds the lock.</returns>
+    /// <exception cref="InstanceUnreachableException">It cannot be reached.</exception>
+    public async Task<(FencedSession Session, bool HasLock)> OpenWhileAsync(
+        string clusterId,
+        InstanceKey key,
+        Func<ClusterState, string?> whyNot,
+        TimeSpan lockWait,
+        CancellationToken cancellationToken
+    )
+    {
+        var session = await ConnectAsync(key, cancellationToken);
+        try
+        {
+            // If this process is suspended after a check, the server closes the session before a late change.
+            await session.LimitSilenceAsync(FailoverTimeouts.PromotionSessionIdle, cancellationToken);
+            var ticket = new FencingToken(clusterId, Uid: "", Epoch: 0);
+            var hasLock = await session.TryLockAsync(ticket.LockName, lockWait, cancellationToken);
+            return (new FencedSession(session, ticket, While(clusterId, whyNot), timeline), hasLock);
+        }
+        catch
+        {
+            await session.DisposeAsync();
+            throw;
+        }
+    }
 
     /// <summary>
     /// Kills the recovery's own earlier session on an instance, and opens a new one. Holding the lock then proves that
@@ -44,19 +94,36 @@ public sealed class FencedSessionFactory(
         FencingToken ticket,
         InstanceKey key,
         CancellationToken cancellationToken
-    ) => OpenAsync(ticket, key, endsOwn: true, cancellationToken);
+    ) => OpenAsync(ticket, key, endsOwn: true, InCharge(ticket), cancellationToken);
+
+    private Func<CancellationToken, Task<ClusterState>> InCharge(FencingToken ticket) =>
+        cancellationToken => FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+
+    private Func<CancellationToken, Task<ClusterState>> While(string clusterId, Func<ClusterState, string?> whyNot) =>
+        async cancellationToken =>
+        {
+            var state = await store.States.GetAsync(clusterId, cancellationToken);
+            return whyNot(state) is { } reason ? throw new InstanceOperationException(reason) : state;
+        };
+
+    private async Task<IInstanceSession> ConnectAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        await agents.LoadForAsync([key]);
+        var timeout = time.GetUtcNow() < WarmAt ? ColdConnectTimeout : ConnectTimeout;
+#pragma warning disable RS0030 // This is the call that the ban leaves.
+        return await engines.For(key).OpenSessionAsync(key, timeout, cancellationToken);
+#pragma warning restore RS0030
+    }
 
     private async Task<FencedSession> OpenAsync(
         FencingToken ticket,
         InstanceKey key,
         bool endsOwn,
+        Func<CancellationToken, Task<ClusterState>> ensureInChargeAsync,
         CancellationToken cancellationToken
     )
     {
-        await agents.LoadForAsync([key]);
-        var session = await engines
-            .For(key)
-            .OpenSessionAsync(key, time.GetUtcNow() < WarmAt ? ColdConnectTimeout : ConnectTimeout, cancellationToken);
+        var session = await ConnectAsync(key, cancellationToken);
         try
         {
             session.ActFor(ticket.Uid, ticket.Epoch);
@@ -72,7 +139,7 @@ public sealed class FencedSessionFactory(
             {
                 await TakeOverAsync(session, ticket, cancellationToken);
             }
-            return new FencedSession(session, ticket, store, timeline);
+            return new FencedSession(session, ticket, ensureInChargeAsync, timeline);
         }
         catch
         {

@@ -16,7 +16,7 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
     // The session is kept alive while others use it.
     private readonly SemaphoreSlim _turn = new(1, 1);
     private Task _opening = Task.CompletedTask;
-    private IInstanceSession? _session;
+    private IUnfencedSession? _session;
 
     /// <summary>The instance.</summary>
     public InstanceKey Key => key;
@@ -32,7 +32,7 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
         _opening = UseAsync(
             async () =>
             {
-                _session = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, cancellationToken);
+                _session = await engines.For(key).OpenUnfencedAsync(key, ConnectTimeout, cancellationToken);
                 _session.ActFor(ticket.Uid, ticket.Epoch);
                 await _session.LimitSilenceAsync(FailoverTimeouts.LockSessionIdle, cancellationToken);
                 IsHeld = await _session.TryLockAsync(PrimaryLock.Name, TimeSpan.Zero, cancellationToken);

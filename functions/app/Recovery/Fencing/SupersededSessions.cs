@@ -17,7 +17,7 @@ public sealed class SupersededSessions(FleetStore store)
     /// <summary>Ends those on the server of a session.</summary>
     /// <returns>Whether there were any.</returns>
     /// <exception cref="RecoverySupersededException">The ticket itself is not in charge any more.</exception>
-    public async Task<bool> EndAsync(IInstanceSession session, FencingToken ticket, CancellationToken cancellationToken)
+    public async Task<bool> EndAsync(IUnfencedSession session, FencingToken ticket, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
         if (state.Epoch != ticket.Epoch)

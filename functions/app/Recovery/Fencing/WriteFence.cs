@@ -113,17 +113,24 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
     }
 
     /// <summary>Lets the scheduled events of a primary run again. That they do not is told, and never a reason to go without a primary.</summary>
-    public async Task ResumeEventsAsync(FencingToken ticket, FencedSession primary, CancellationToken cancellationToken)
+    public Task ResumeEventsAsync(FencingToken ticket, FencedSession primary, CancellationToken cancellationToken) =>
+        primary.FollowUpAsync(session => ResumeEventsAsync(ticket, session, cancellationToken), cancellationToken);
+
+    private async Task ResumeEventsAsync(
+        FencingToken ticket,
+        IInstanceSession primary,
+        CancellationToken cancellationToken
+    )
     {
-        var problem = await SwitchEventsAsync(primary.Session, enabled: true, cancellationToken);
+        var problem = await SwitchEventsAsync(primary, enabled: true, cancellationToken);
         if (problem.Length > 0)
         {
             // This process may never have probed the old primary.
             var stored = await ReadEventsAsync(ticket.ClusterId, cancellationToken);
             if (stored.Count > 0)
             {
-                primary.Session.RecallEvents(stored);
-                problem = await SwitchEventsAsync(primary.Session, enabled: true, cancellationToken);
+                primary.RecallEvents(stored);
+                problem = await SwitchEventsAsync(primary, enabled: true, cancellationToken);
             }
         }
 
@@ -180,7 +187,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
     {
         try
         {
-            await using var second = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, cancellationToken);
+            await using var second = await engines.For(key).OpenUnfencedAsync(key, ConnectTimeout, cancellationToken);
             await second.KillClientConnectionsAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)

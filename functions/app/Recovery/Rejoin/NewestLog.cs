@@ -10,7 +10,7 @@ public static class NewestLog
     private const int Head = 5;
 
     /// <summary>What a server had when it began its newest binary log; empty where that cannot be read or tells nothing.</summary>
-    public static async Task<string> ReadBeginningAsync(IInstanceSession session, CancellationToken cancellationToken)
+    public static async Task<string> ReadBeginningAsync(IUnfencedSession session, CancellationToken cancellationToken)
     {
         // The very first log belongs to a server whose history somebody has emptied: that is not what it started with.
         if (

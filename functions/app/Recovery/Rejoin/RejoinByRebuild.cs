@@ -56,7 +56,7 @@ public sealed class RejoinByRebuild(
         {
             IsApproved = isApproved,
             StartedBehind = startedBehind,
- CommitsWaited = demotion.WasLossless && await WaitedLastAsync(ticket, old, cancellationToken),
+            CommitsWaited = demotion.WasLossless && await WaitedLastAsync(ticket, old, cancellationToken),
             Server = new(key, old, IsRunning: false),
         };
         var errant = ErrantOf(old, successor, demotion, startedBehind);
@@ -141,7 +141,7 @@ public sealed class RejoinByRebuild(
                         };
                     }
                     order = order with { DiscardsOwn = own.AreExpendable };
- needsExport = own.Commits != 0;
+                    needsExport = own.Commits != 0;
                     replacement = own.AreExpendable ? Replacement.Requested : Replacement.Automatic;
                 }
             }
@@ -206,7 +206,11 @@ public sealed class RejoinByRebuild(
         || (own is { Commits: not null, AreBeforeRestart: true } && demotion.WasLossless);
 
     // A fenced openGauss shows no settings, and its stored snapshot keeps those that it had as a primary.
-    private async Task<bool> WaitedLastAsync(FencingToken ticket, InstanceSnapshot old, CancellationToken cancellationToken)
+    private async Task<bool> WaitedLastAsync(
+        FencingToken ticket,
+        InstanceSnapshot old,
+        CancellationToken cancellationToken
+    )
     {
         if (old.Condition?.State == ServerState.Fenced)
         {

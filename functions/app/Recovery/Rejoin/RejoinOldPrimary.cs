@@ -19,7 +19,7 @@ namespace Ham4Db.Functions.Recovery.Rejoin;
 public sealed class RejoinOldPrimary(
     FleetStore store,
     TopologyReader reader,
-    RecoveryTimeline timeline,
+    FencedSessionFactory sessions,
     EngineRegistry engines,
     ReplicationCredentialSource credentials,
     BinlogPositionMap place,
@@ -90,18 +90,11 @@ public sealed class RejoinOldPrimary(
             {
                 return await GoOnAsync(ticket, key, primary, setBackWait, cancellationToken);
             }
-            await using var old = await engines.For(key).OpenSessionAsync(key, Timeout, cancellationToken);
-            old.ActFor(ticket.Uid, ticket.Epoch);
-            if (!await old.TryLockAsync(ticket.LockName, Timeout, cancellationToken))
-            {
-                return new RejoinReport(
-                    key,
-                    $"Another operator holds the lock '{ticket.LockName}' on {key}.",
-                    ErrantGtidSet: null
-                );
-            }
+            await using var server = await sessions.OpenForRejoinAsync(ticket, key, cancellationToken);
+            var old = server.Session;
+
             // Perhaps it was asked long ago: meanwhile the instance may have rejoined, or be the primary again.
-            var state = await ReadOwnStateAsync(ticket, key, cancellationToken);
+            var state = await server.EnsureInChargeAsync(cancellationToken);
             var found = await old.ProbeAsync(cancellationToken);
             if (state.Demoted.FirstOrDefault(d => d.Matches(found)) is not { } demotion)
             {
@@ -111,9 +104,8 @@ public sealed class RejoinOldPrimary(
             {
                 throw new InstanceOperationException(stale);
             }
-            await WriteAccess.RevokeAsync(old, cancellationToken);
-            await WriteFence.SwitchEventsAsync(old, enabled: false, cancellationToken);
-            var isFetching = await WasFetchingAsync(ticket, old, cancellationToken);
+            await server.FollowUpAsync(session => CloseAsync(session, cancellationToken), cancellationToken);
+            var isFetching = await WasFetchingAsync(ticket, server, cancellationToken);
             if (demotion is { FilteredBy: { } filtered, ApprovalUid: "" })
             {
                 var rows = $"rows of tables that the replication filters of {filtered} leave out";
@@ -136,7 +128,7 @@ public sealed class RejoinOldPrimary(
                 return await RejoinByPositionAsync(
                     ticket,
                     demotion,
-                    old,
+                    server,
                     mine,
                     theirs,
                     start,
@@ -211,15 +203,13 @@ public sealed class RejoinOldPrimary(
             {
                 return new RejoinReport(key, "", "");
             }
-            await timeline.StepAsync(
-                ticket,
+            await server.ChangeAsync(
                 RecoveryTimeline.RejoinOldPrimary,
-                key,
                 $"Point {key} at {primary}.",
-                () =>
+                session =>
                     RepointAsync(
                         ticket,
-                        old,
+                        session,
                         mine,
                         theirs,
                         start,
@@ -231,10 +221,18 @@ public sealed class RejoinOldPrimary(
             );
             return new RejoinReport(key, "", "");
         }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
+            )
         {
             return new RejoinReport(key, $"{key} did not rejoin: {exception.Message}", ErrantGtidSet: null);
         }
+    }
+
+    private static async Task CloseAsync(IInstanceSession old, CancellationToken cancellationToken)
+    {
+        await WriteAccess.RevokeAsync(old, cancellationToken);
+        await WriteFence.SwitchEventsAsync(old, enabled: false, cancellationToken);
     }
 
     private static bool IsStandby(InstanceSnapshot mine, DemotedInstance demotion) =>
@@ -259,7 +257,7 @@ public sealed class RejoinOldPrimary(
 
     /// <summary>A server begins a binary log when it starts, with what it has then: that tells whether it had lost something, and has written since.</summary>
     private async Task<string> FindUsedAgainAsync(
-        IInstanceSession old,
+        IUnfencedSession old,
         InstanceSnapshot mine,
         DemotedInstance demotion,
         CancellationToken cancellationToken
@@ -280,7 +278,7 @@ public sealed class RejoinOldPrimary(
 
     // The unsent commits of a synchronous primary were never acknowledged, and it has had no standby since.
     private async Task<string> ProveLossAsync(
-        IInstanceSession old,
+        IUnfencedSession old,
         InstanceSnapshot mine,
         InstanceKey primary,
         DemotedInstance demotion,
@@ -300,7 +298,7 @@ public sealed class RejoinOldPrimary(
 
     // A restart resets settings that were changed at run time, so earlier durability says nothing about later commits.
     private async Task<bool> WroteAloneAsync(
-        IInstanceSession old,
+        IUnfencedSession old,
         InstanceSnapshot mine,
         InstanceKey primary,
         DemotedInstance demotion,
@@ -406,7 +404,7 @@ public sealed class RejoinOldPrimary(
     /// <summary>Whether a process died while this server fetched what it had lost, under another number than its own: then it has that back, and has to begin again.</summary>
     private async Task<bool> WasFetchingAsync(
         FencingToken ticket,
-        IInstanceSession old,
+        FencedSession old,
         CancellationToken cancellationToken
     )
     {
@@ -414,11 +412,17 @@ public sealed class RejoinOldPrimary(
             .Members.GetValueOrDefault(old.Key)
             ?.Snapshot.ServerNumber
             ?? 0;
-        if (known == 0 || (await old.ProbeAsync(cancellationToken)).ServerNumber != InstanceSnapshot.StandInFor(known))
+        if (
+            known == 0
+            || (await old.Session.ProbeAsync(cancellationToken)).ServerNumber != InstanceSnapshot.StandInFor(known)
+        )
         {
             return false;
         }
-        await old.Binlog.TakeServerNumberBackAsync(known, cancellationToken);
+        await old.FollowUpAsync(
+            session => session.Binlog.TakeServerNumberBackAsync(known, cancellationToken),
+            cancellationToken
+        );
         return true;
     }
 
@@ -459,7 +463,7 @@ public sealed class RejoinOldPrimary(
     private async Task<RejoinReport> RejoinByPositionAsync(
         FencingToken ticket,
         DemotedInstance demotion,
-        IInstanceSession old,
+        FencedSession server,
         InstanceSnapshot mine,
         InstanceSnapshot theirs,
         bool start,
@@ -467,12 +471,14 @@ public sealed class RejoinOldPrimary(
         CancellationToken cancellationToken
     )
     {
+        var old = server.Session;
+
         // Its place was found in a run whose process died; from there it has gone on.
         if (mine.Replication?.Source == theirs.Key && !isFetching)
         {
             if (start)
             {
-                await old.StartReplicationAsync(cancellationToken);
+                await server.ApplyAsync(session => session.StartReplicationAsync(cancellationToken), cancellationToken);
             }
             return new RejoinReport(old.Key, "", "");
         }
@@ -501,15 +507,13 @@ public sealed class RejoinOldPrimary(
             };
         }
 
-        await timeline.StepAsync(
-            ticket,
+        await server.ChangeAsync(
             RecoveryTimeline.RejoinOldPrimary,
-            old.Key,
             $"Point {old.Key} at {theirs.Key}, at {position}.",
-            () =>
+            session =>
                 RepointAsync(
                     ticket,
-                    old,
+                    session,
                     mine,
                     theirs,
                     start,

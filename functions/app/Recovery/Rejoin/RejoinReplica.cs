@@ -5,6 +5,7 @@ using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.State.History;
 using Ham4Db.Functions.State.Recovery;
@@ -20,7 +21,7 @@ public sealed class RejoinReplica(
     FleetStore store,
     TopologyReader reader,
     EngineRegistry engines,
-    RecoveryTimeline timeline,
+    FencedSessionFactory sessions,
     BinlogPositionMap place,
     Ham4DbOptions options,
     TimeProvider time
@@ -87,13 +88,8 @@ public sealed class RejoinReplica(
         var (ticket, key, primary) = (request.Ticket, request.Key, request.Primary);
         try
         {
-            await using var replica = await engines.For(key).OpenSessionAsync(key, Timeout, cancellationToken);
-            replica.ActFor(ticket.Uid, ticket.Epoch);
-            if (!await replica.TryLockAsync(ticket.LockName, Timeout, cancellationToken))
-            {
-                return $"Another operator holds the lock '{ticket.LockName}' on {key}.";
-            }
-            var mine = await replica.ProbeAsync(cancellationToken);
+            await using var replica = await sessions.OpenForRejoinAsync(ticket, key, cancellationToken);
+            var mine = await replica.Session.ProbeAsync(cancellationToken);
             if (mine.Replication is not { IsDetached: false } status)
             {
                 return $"{key} no longer has a source: another operator reset its replication.";
@@ -134,21 +130,17 @@ public sealed class RejoinReplica(
             {
                 return $"{key} does not follow {primary}: {reason}.";
             }
-            if (state.Epoch != ticket.Epoch)
-            {
-                return $"A newer recovery is responsible for {key}.";
-            }
-            await timeline.StepAsync(
-                ticket,
+            await replica.ChangeAsync(
                 RecoveryTimeline.RejoinReplica,
-                key,
                 $"{key} was unreachable when {primary} was promoted: point it there.",
-                () => MoveAsync(ticket, replica, status, primary, cancellationToken),
+                session => MoveAsync(ticket, session, status, primary, cancellationToken),
                 cancellationToken
             );
             return "";
         }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
+            )
         {
             return $"{key} does not follow {primary}: {exception.Message}";
         }

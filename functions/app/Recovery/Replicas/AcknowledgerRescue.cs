@@ -68,7 +68,7 @@ public sealed class AcknowledgerRescue(EngineRegistry engines, RecoveryTimeline 
             await replica.EnsureInChargeAsync(cancellationToken);
             await using var second = await engines
                 .For(step.Target)
-                .OpenSessionAsync(step.Target, Evidence.Patient, cancellationToken);
+                .OpenUnfencedAsync(step.Target, Evidence.Patient, cancellationToken);
             var clients = await second.KillClientConnectionsAsync(cancellationToken);
             if (clients.Left.Count > 0)
             {

@@ -23,7 +23,11 @@ public static class BinlogComparison
     {
         try
         {
-            await using var session = await engine.OpenSessionAsync(primary, FailoverTimeouts.Probe, cancellationToken);
+            await using var session = await engine.OpenUnfencedAsync(
+                primary,
+                FailoverTimeouts.Probe,
+                cancellationToken
+            );
             var logs = await session.Binlog.ReadBinaryLogsAsync(cancellationToken);
             return logs.Count == 0 ? null : [.. positions.Where(position => IsBeyond(logs, position))];
         }

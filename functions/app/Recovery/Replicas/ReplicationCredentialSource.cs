@@ -32,7 +32,7 @@ public sealed class ReplicationCredentialSource(EngineRegistry engines, Ham4DbOp
             {
                 await using var session = await engines
                     .For(member.Key)
-                    .OpenSessionAsync(member.Key, TimeSpan.FromSeconds(2), cancellationToken);
+                    .OpenUnfencedAsync(member.Key, TimeSpan.FromSeconds(2), cancellationToken);
                 if (await session.ReadReplicationCredentialsAsync(cancellationToken) is { } found)
                 {
                     return found;

@@ -26,7 +26,7 @@ internal sealed class StandbyPreflight(IDatabaseEngine engine, ClusterTopology t
             var atPrimary = await ReadOldestWalAsync(plan.OldPrimary, cancellationToken);
             foreach (var move in moves)
             {
-                await using var standby = await engine.OpenSessionAsync(move.Target, Timeout, cancellationToken);
+                await using var standby = await engine.OpenUnfencedAsync(move.Target, Timeout, cancellationToken);
                 var snapshot = await standby.ProbeAsync(cancellationToken);
                 lines.AddRange(CheckWal(snapshot, atPrimary, atCandidate));
                 var account = await standby.ReadReplicationCredentialsAsync(cancellationToken);
@@ -55,7 +55,7 @@ internal sealed class StandbyPreflight(IDatabaseEngine engine, ClusterTopology t
 
     private async Task<long?> ReadOldestWalAsync(InstanceKey key, CancellationToken cancellationToken)
     {
-        await using var session = await engine.OpenSessionAsync(key, Timeout, cancellationToken);
+        await using var session = await engine.OpenUnfencedAsync(key, Timeout, cancellationToken);
         return await session.ReadOldestWalAsync(cancellationToken);
     }
 

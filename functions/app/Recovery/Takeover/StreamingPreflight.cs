@@ -31,7 +31,7 @@ internal sealed class StreamingPreflight(IDatabaseEngine engine, RecoveryPlan pl
         {
             try
             {
-                await using var session = await engine.OpenSessionAsync(key, Timeout, cancellationToken);
+                await using var session = await engine.OpenUnfencedAsync(key, Timeout, cancellationToken);
                 if (await session.ReadStreamingSetupAsync(cancellationToken) is { } setup)
                 {
                     setups[key] = setup;
@@ -72,7 +72,7 @@ internal sealed class StreamingPreflight(IDatabaseEngine engine, RecoveryPlan pl
         {
             try
             {
-                await using var session = await engine.OpenSessionAsync(key, Timeout, cancellationToken);
+                await using var session = await engine.OpenUnfencedAsync(key, Timeout, cancellationToken);
                 await session.ProveReloadAsync(cancellationToken);
                 return null;
             }

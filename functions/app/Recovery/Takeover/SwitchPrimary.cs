@@ -96,6 +96,8 @@ public sealed class SwitchPrimary(
             && await PromotionSequence.IsDoneAsync(engines.For(candidate.Key), candidate.Key, cancellationToken);
         if (isPromoted)
         {
+            // The promotion is a fact, whoever is in charge by now.
+            candidate.AuthorizeByLocks();
             await AnnounceAsync(input, candidate, cancellationToken);
             await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);
             return PromotionResult.Promoted;
@@ -141,6 +143,7 @@ public sealed class SwitchPrimary(
         {
             // No replica may still be moving when the moves are undone.
             moved = await siblings.EndAsync();
+            timeline.EndHurry(input.Ticket);
         }
 
         var problems = await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);
@@ -232,7 +235,7 @@ public sealed class SwitchPrimary(
 
     /// <returns>Why commits may have been lost; null if the old primary has none after its final position.</returns>
     private static async Task<string?> CompareAgainAsync(
-        IInstanceSession old,
+        IUnfencedSession old,
         InstanceSnapshot final,
         InstanceKey successor,
         long? firstOwnXid,
@@ -294,6 +297,7 @@ public sealed class SwitchPrimary(
 
         Task ChangeAsync(IInstanceSession session)
         {
+            timeline.BeginHurry(switchover.Ticket);
             switchover.Siblings.MoveRest();
             var promoting = PromotionSequence.RunAsync(candidate, switchover.Plan, switchover.Claim, cancellationToken);
             return promotions.CompleteAsync(session.Key, promoting, cancellationToken);

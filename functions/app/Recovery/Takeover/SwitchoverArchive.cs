@@ -10,7 +10,7 @@ internal sealed class SwitchoverArchive(EngineRegistry engines, TimeProvider tim
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(90);
 
     /// <summary>Runs while clients still write.</summary>
-    public async Task PrepareAsync(Switchover switchover, IInstanceSession old, CancellationToken cancellationToken)
+    public async Task PrepareAsync(Switchover switchover, IUnfencedSession old, CancellationToken cancellationToken)
     {
         if (switchover.Plan.Switchover is not { UsesArchive: true })
         {
@@ -34,7 +34,9 @@ internal sealed class SwitchoverArchive(EngineRegistry engines, TimeProvider tim
 
         async Task BypassAsync(InstanceKey key)
         {
-            await using var session = await engines.For(key).OpenSessionAsync(key, Evidence.Patient, cancellationToken);
+            await using var session = await engines
+                .For(key)
+                .OpenUnfencedAsync(key, Evidence.Patient, cancellationToken);
             await session.BypassArchiveAsync(
                 switchover.Budget + Margin,
                 key == switchover.Candidate.Key,

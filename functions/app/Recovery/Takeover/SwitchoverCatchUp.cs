@@ -20,7 +20,7 @@ public sealed class SwitchoverCatchUp(
 
     /// <summary>Waits until the candidate has applied what the old primary had at a probe.</summary>
     public static Task<bool> ReachesAsync(
-        IInstanceSession candidate,
+        IUnfencedSession candidate,
         InstanceSnapshot old,
         RecoveryPlan plan,
         TimeSpan within,
@@ -32,7 +32,7 @@ public sealed class SwitchoverCatchUp(
 
     /// <summary>Returns when the write stop can be expected to fit into its budget.</summary>
     /// <exception cref="InstanceOperationException">It cannot.</exception>
-    internal async Task RunAsync(Switchover switchover, IInstanceSession old, CancellationToken cancellationToken)
+    internal async Task RunAsync(Switchover switchover, IUnfencedSession old, CancellationToken cancellationToken)
     {
         // A ping starts the watch that tells a restart of the new primary from a kill.
         await engines.For(old.Key).PingAsync(switchover.Candidate.Key, FailoverTimeouts.Probe, cancellationToken);
@@ -68,7 +68,7 @@ public sealed class SwitchoverCatchUp(
     }
 
     // A transaction that is open on a read-only MySQL server cannot commit, so it gets its time beforehand.
-    private async Task DrainAsync(IInstanceSession old, TimeSpan budget, CancellationToken cancellationToken)
+    private async Task DrainAsync(IUnfencedSession old, TimeSpan budget, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
         var open = await ListAsync();
@@ -86,7 +86,7 @@ public sealed class SwitchoverCatchUp(
     }
 
     // Each round takes as long as the candidate is behind, which is what the write stop will have to wait.
-    private async Task CatchUpAsync(Switchover switchover, IInstanceSession old, CancellationToken cancellationToken)
+    private async Task CatchUpAsync(Switchover switchover, IUnfencedSession old, CancellationToken cancellationToken)
     {
         var candidate = switchover.Candidate.Session;
         var limit = TimeSpan.FromSeconds(options.ReasonableMaintenanceReplicationLagSeconds);

@@ -120,8 +120,8 @@ public sealed class SwitchoverPreflight(
         var engine = engines.For(plan.OldPrimary);
         try
         {
-            await using var old = await engine.OpenSessionAsync(plan.OldPrimary, Timeout, cancellationToken);
-            await using var candidate = await engine.OpenSessionAsync(
+            await using var old = await engine.OpenUnfencedAsync(plan.OldPrimary, Timeout, cancellationToken);
+            await using var candidate = await engine.OpenUnfencedAsync(
                 plan.Candidate!.Value,
                 Timeout,
                 cancellationToken
@@ -174,7 +174,7 @@ public sealed class SwitchoverPreflight(
     }
 
     private static async Task<CheckLine> CheckPositionAsync(
-        IInstanceSession candidate,
+        IUnfencedSession candidate,
         InstanceSnapshot old,
         RecoveryPlan plan,
         CancellationToken cancellationToken

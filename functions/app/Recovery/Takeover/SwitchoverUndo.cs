@@ -68,6 +68,7 @@ public sealed class SwitchoverUndo(
 
             await (isSameProcess ? Task.CompletedTask : claim.EnsureAsync(CancellationToken.None));
             await using var old = await ResumeAsync(input);
+            old.AuthorizeByLocks();
             await GrantAsync(input.Ticket, old, new WriteGrant(CommitSettings.Unchanged, EnsureLocksAsync: null));
             var recording = timeline.RecordAsync(
                 input.Ticket,
@@ -209,7 +210,10 @@ public sealed class SwitchoverUndo(
             var snapshot = await candidate.Session.ProbeAsync(CancellationToken.None);
             if (snapshot.IsReplica)
             {
-                await candidate.Session.StartReplicationAsync(CancellationToken.None);
+                await candidate.FollowUpAsync(
+                    session => session.StartReplicationAsync(CancellationToken.None),
+                    CancellationToken.None
+                );
             }
 
             return (!snapshot.IsReplica, []);

@@ -26,7 +26,7 @@ public sealed class WriteStop(
 
     /// <summary>Throws unless the old primary is still read-only and has committed nothing since its final probe.</summary>
     internal static async Task EnsureUnchangedAsync(
-        IInstanceSession old,
+        IUnfencedSession old,
         InstanceSnapshot final,
         CancellationToken cancellationToken
     )
@@ -145,7 +145,7 @@ public sealed class WriteStop(
     }
 
     private static async Task<InstanceSnapshot> ReadFinalAsync(
-        IInstanceSession old,
+        IUnfencedSession old,
         TimeSpan budget,
         CancellationToken deadline
     )

@@ -10,12 +10,7 @@ public sealed class StepRepository(ITableStore store)
 
     /// <summary>Writes a step of a recovery.</summary>
     public Task SaveAsync(RecoveryStepRecord step, CancellationToken cancellationToken) =>
-        _recoverySteps.UpsertAsync(
-            step.Uid,
-            KeyOf(step),
-            step,
-            cancellationToken
-        );
+        _recoverySteps.UpsertAsync(step.Uid, KeyOf(step), step, cancellationToken);
 
     /// <summary>Removes a step that was recorded in advance.</summary>
     public Task RemoveAsync(RecoveryStepRecord step, CancellationToken cancellationToken) =>
@@ -64,5 +59,6 @@ public sealed class StepRepository(ITableStore store)
         return removed;
     }
 
-    private static string KeyOf(RecoveryStepRecord step) => FleetTables.Rising(step.StartedAt, $"{step.Step}-{step.Target}");
+    private static string KeyOf(RecoveryStepRecord step) =>
+        FleetTables.Rising(step.StartedAt, $"{step.Step}-{step.Target}");
 }

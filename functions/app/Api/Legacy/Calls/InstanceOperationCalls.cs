@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Services;
 using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 
@@ -86,7 +87,7 @@ internal sealed class InstanceOperationCalls(
     public async Task<LegacyAnswer> RestartStatementsAsync(LegacyCall call)
     {
         var key = (await targets.InstanceAsync(call)).Key;
-        await using var session = await engines.For(key).OpenSessionAsync(key, ConnectTimeout, call.Cancellation);
+        await using var session = await engines.For(key).OpenUnfencedAsync(key, ConnectTimeout, call.Cancellation);
         return LegacyAnswer.Ok(
             $"Replication restart statements: {key}",
             await session.Binlog.GetRestartStatementsAsync(call.Query("q"), call.Cancellation)

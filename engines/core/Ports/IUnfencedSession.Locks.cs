@@ -1,8 +1,17 @@
 namespace Ham4Db.Core.Ports;
 
-/// <content>Named locks that somebody else holds, or may have to take over.</content>
-public partial interface IInstanceSession
+/// <content>Named locks.</content>
+public partial interface IUnfencedSession
 {
+    /// <summary>Tells on whose behalf the session changes the instance, where something beside the server keeps account of that: an agent refuses an older epoch.</summary>
+    /// <param name="uid">The recovery or operation.</param>
+    /// <param name="epoch">Its fencing token.</param>
+    void ActFor(string uid, long epoch) { }
+
+    /// <summary>Takes a named lock on the server (GET_LOCK, advisory lock); it lives as long as the session. Taken again by the same session it is still held.</summary>
+    /// <returns>False when another session holds it for longer than <paramref name="wait"/>.</returns>
+    Task<bool> TryLockAsync(string name, TimeSpan wait, CancellationToken cancellationToken);
+
     /// <summary>Gives a named lock back that this session has taken once.</summary>
     Task ReleaseLockAsync(string name, CancellationToken cancellationToken) => Task.CompletedTask;
 
