@@ -123,13 +123,11 @@ public sealed partial class ClusterEntity(
     /// <summary>Ends a recovery that its orchestration left open when it ended. One of another deployment stays as it is: its orchestration is not known here.</summary>
     public async Task AbandonRecovery(string uid)
     {
-        if (uid != State.Uid && !store.IsPrivate)
-        {
-            return;
-        }
         var state = await DecideAsync(async state =>
         {
-            if (state.ActiveRecovery is not { } active || !IsOurs(state, uid))
+            // A restored store can name this manager's work although its runtime knows nothing of it.
+            var isKnown = uid == State.Uid || (store.IsPrivate && state.Work?.Uid == uid);
+            if (state.ActiveRecovery is not { } active || !isKnown || !IsOurs(state, uid))
             {
                 return state;
             }
