@@ -58,10 +58,17 @@ public sealed class ConnectionLockTests
         Assert.DoesNotContain(await StepsAsync(fleet), step => step.Step == "end-clients");
     }
 
-    [Fact]
-    public async Task A_refused_lock_is_not_done_and_leaves_a_loss_possible()
+    // Without its agent, a manager cannot tell a dead server from one that hangs.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_refused_lock_is_not_done_and_leaves_a_loss_possible(bool isKilled)
     {
         await using var fleet = await StartWithRefusingStandbyAsync(DataLossPolicy.Prefer);
+        if (isKilled)
+        {
+            fleet.Topology.Primary.Kill();
+        }
 
         var recovery = await fleet.WaitForRecoveryAsync(OpenGaussFleet.Generous);
 
