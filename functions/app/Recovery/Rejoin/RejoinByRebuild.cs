@@ -56,7 +56,10 @@ public sealed class RejoinByRebuild(
         {
             IsApproved = isApproved,
             StartedBehind = startedBehind,
-            CommitsWaited = demotion.WasLossless && await WaitedLastAsync(ticket, old, cancellationToken),
+            CommitsWaited =
+                demotion.WasLossless
+                && HasRunSince(successor, demotion)
+                && await WaitedLastAsync(ticket, old, cancellationToken),
             Server = new(key, old, IsRunning: false),
         };
         var errant = ErrantOf(old, successor, demotion, startedBehind);
@@ -204,6 +207,10 @@ public sealed class RejoinByRebuild(
         own.AreExpendable
         || own.Commits == 0
         || (own is { Commits: not null, AreBeforeRestart: true } && demotion.WasLossless);
+
+    // A successor that has restarted may have been restored. The former primary may then hold the only copy of its commits.
+    private static bool HasRunSince(InstanceSnapshot successor, DemotedInstance demotion) =>
+        successor.FindStart() <= demotion.At;
 
     // A fenced openGauss shows no settings, and its stored snapshot keeps those that it had as a primary.
     private async Task<bool> WaitedLastAsync(
