@@ -34,6 +34,14 @@ groups:
         annotations:
           summary: 'Commits in {{ $labels.alias }} do not wait for a replica.'
           command: 'ham4db status'
+      - alert: Ham4DbOwnPartFailing
+        expr: ham4db_cluster_health_reason{code=~"(agent|manager|certificate|router|store)-.*"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A manager, the store, an agent, a router or a certificate of {{ $labels.alias }} needs attention.'
+          command: 'ham4db status'
       - alert: Ham4DbFailoverNotReady
         expr: ham4db_cluster_failover_ready == 0
         for: 5m

@@ -6,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Ham4Db.Core.Ports;
+using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Agents;
@@ -13,9 +14,9 @@ namespace Ham4Db.Agents;
 /// <summary>One kept connection for each agent.</summary>
 internal sealed class AgentChannels : IDisposable
 {
-    private readonly ConcurrentDictionary<(string Host, int Port, bool UsesTls), GrpcChannel> _channels = new();
+    private readonly ConcurrentDictionary<Key, GrpcChannel> _channels = new();
     private readonly AgentClientOptions _options;
-    private readonly X509Certificate2? _certificate;
+    private readonly RenewedCertificate? _certificate;
     private readonly X509Certificate2Collection? _authorities;
 
     public AgentChannels(AgentClientOptions options)
@@ -23,7 +24,7 @@ internal sealed class AgentChannels : IDisposable
         _options = options;
         if (options.CertificateFile.Length > 0)
         {
-            _certificate = X509Certificate2.CreateFromPemFile(options.CertificateFile, options.KeyFile);
+            _certificate = new(options.CertificateFile, options.KeyFile);
         }
         if (options.AuthorityFile.Length == 0)
         {
@@ -65,32 +66,42 @@ internal sealed class AgentChannels : IDisposable
             return new(connect(agent));
         }
 
-        return new(_channels.GetOrAdd((agent.Host, agent.Port, agent.UsesTls), _ => Open(agent)));
+        var key = new Key(agent.Host, agent.Port, agent.UsesTls, agent.UsesTls ? _certificate?.Current : null);
+        return new(_channels.GetOrAdd(key, _ => Open(agent, key.Certificate)));
     }
 
     public void Forget(AgentAddress agent)
     {
-        if (_channels.TryRemove((agent.Host, agent.Port, agent.UsesTls), out var channel))
-        {
-            channel.Dispose();
-        }
+        Close(key => key.Leads(agent));
     }
 
     public void Dispose()
     {
-        foreach (var channel in _channels.Values)
-        {
-            channel.Dispose();
-        }
-        _channels.Clear();
-        _certificate?.Dispose();
+        Close(_ => true);
     }
 
     private static bool IsLoopback(string host) =>
         host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
 
-    private GrpcChannel Open(AgentAddress agent)
+    private void Close(Func<Key, bool> isDue)
     {
+        foreach (var key in _channels.Keys.Where(isDue))
+        {
+            if (_channels.TryRemove(key, out var channel))
+            {
+                channel.Dispose();
+            }
+        }
+    }
+
+    private GrpcChannel Open(AgentAddress agent, SslStreamCertificateContext? certificate)
+    {
+        // A call may still use the previous certificate's connection, so that one stays until it is useless.
+        var now = _options.Time.GetUtcNow();
+        Close(key =>
+            key.Leads(agent) && key.Certificate != certificate && key.Certificate?.TargetCertificate.NotAfter < now
+        );
+
         var handler = new SocketsHttpHandler
         {
             ConnectTimeout = _options.ConnectTimeout,
@@ -107,7 +118,7 @@ internal sealed class AgentChannels : IDisposable
         }
         if (agent.UsesTls)
         {
-            handler.SslOptions = Tls();
+            handler.SslOptions = Tls(certificate);
         }
         var credentials = CallCredentials.FromInterceptor(
             (_, metadata) =>
@@ -156,17 +167,9 @@ internal sealed class AgentChannels : IDisposable
         }
     }
 
-    private SslClientAuthenticationOptions Tls()
+    private SslClientAuthenticationOptions Tls(SslStreamCertificateContext? certificate)
     {
-        var tls = new SslClientAuthenticationOptions();
-        if (_certificate is not null)
-        {
-            tls.ClientCertificateContext = SslStreamCertificateContext.Create(
-                _certificate,
-                additionalCertificates: null,
-                offline: true
-            );
-        }
+        var tls = new SslClientAuthenticationOptions { ClientCertificateContext = certificate };
         if (_authorities is null)
         {
             return tls;
@@ -179,5 +182,11 @@ internal sealed class AgentChannels : IDisposable
         policy.CustomTrustStore.AddRange(_authorities);
         tls.CertificateChainPolicy = policy;
         return tls;
+    }
+
+    // An agent checks the certificate of a connection at every call, so a renewed one needs a new connection.
+    private readonly record struct Key(string Host, int Port, bool UsesTls, SslStreamCertificateContext? Certificate)
+    {
+        public bool Leads(AgentAddress agent) => (Host, Port, UsesTls) == (agent.Host, agent.Port, agent.UsesTls);
     }
 }

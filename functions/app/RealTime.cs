@@ -7,12 +7,7 @@ using System.Diagnostics.CodeAnalysis;
     Scope = "type",
     Target = "~T:Ham4Db.Functions.ProcessHooks.Receiver.ReceiverHost"
 )]
-[assembly: SuppressMessage(
-    "ApiDesign",
-    "RS0030",
-    Scope = "type",
-    Target = "~T:Ham4Db.Functions.Routing.HAProxy.HAProxySession"
-)]
+[assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:Ham4Db.Functions.Routing.RouterSocket")]
 [assembly: SuppressMessage(
     "ApiDesign",
     "RS0030",

@@ -47,6 +47,7 @@ internal static class CommandGroups
                 "check",
                 "analysis",
                 "agents",
+                "managers",
                 "desired",
                 "problems",
                 "history",

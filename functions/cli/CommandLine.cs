@@ -124,6 +124,7 @@ internal static class CommandLine
             CanReplicateCommand.Create(environment),
             AliasCommand.Create(environment),
             AgentsCommand.Create(environment),
+            ManagersCommand.Create(environment),
             NamesCommand.Create(environment),
             ConfigurationCommand.Create(environment),
             StorageCommand.Create(environment),

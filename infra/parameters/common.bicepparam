@@ -3,7 +3,9 @@ using none
 // What is the same in all sizes. What belongs to one installation comes from the environment; docs/azure.md lists the variables.
 param name = readEnvironmentVariable('HAM4DB_NAME', 'ham4db')
 
-param durableProvider = readEnvironmentVariable('HAM4DB_DURABLE_PROVIDER', 'storage')
+// GitHub sets an undefined variable to the empty string.
+var provider = readEnvironmentVariable('HAM4DB_DURABLE_PROVIDER', '')
+param durableProvider = empty(provider) ? 'storage' : any(provider)
 param entraClientId = readEnvironmentVariable('HAM4DB_ENTRA_CLIENT_ID')
 param alertEmails = filter(split(readEnvironmentVariable('HAM4DB_ALERT_EMAILS', ''), ','), address => !empty(address))
 

@@ -68,6 +68,32 @@ public sealed class TlsTests : IDisposable
         Assert.Contains("SSLCertFile", run.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_renewed_certificate_is_served_without_a_restart()
+    {
+        await using var service = await Service.StartAsync(
+            Path.Combine(_folder, "data"),
+            "--config",
+            Configure(mutual: false)
+        );
+        Assert.Equal(HttpStatusCode.OK, await AskAsync(service.Address, "api/clusters", shown: null));
+
+        using var foreign = Authority("another authority");
+        using var renewed = Issue(foreign, "CN=localhost");
+        var token = TestContext.Current.CancellationToken;
+        await File.WriteAllTextAsync(Path.Combine(_folder, "server.pem"), renewed.ExportCertificatePem(), token);
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "server.key"),
+            renewed.GetRSAPrivateKey()!.ExportPkcs8PrivateKeyPem(),
+            token
+        );
+
+        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() =>
+            AskAsync(service.Address, "api/clusters", shown: null)
+        );
+        Assert.Contains("certificate chain", refusal.InnerException!.Message, StringComparison.Ordinal);
+    }
+
     private string Configure(bool mutual)
     {
         using var server = Issue(_authority, "CN=localhost");

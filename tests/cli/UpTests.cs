@@ -30,6 +30,22 @@ public sealed class UpTests : IDisposable
     }
 
     [Fact]
+    public async Task A_store_that_was_emptied_is_not_taken_for_a_new_one()
+    {
+        await using (var service = await Service.StartAsync(_folder))
+        {
+            var managers = await CliRun.AskAsync(service.Address, "managers");
+            Assert.Contains("running", managers.Output, StringComparison.Ordinal);
+        }
+
+        await File.WriteAllTextAsync(Path.Combine(_folder, "fleet.db"), "", TestContext.Current.CancellationToken);
+        var run = await CliRun.OfAsync(["up", "--data", _folder]);
+
+        Assert.Equal(ExitCodes.DataFolder, run.ExitCode);
+        Assert.Contains("fleet.db is empty", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task What_it_keeps_is_for_its_own_account_and_a_folder_that_is_there_stays_as_it_is()
     {
         const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -223,6 +223,44 @@ public sealed class RoutingTests
         await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[1]);
     }
 
+    [Fact]
+    public async Task A_failover_prefers_a_server_that_HAProxy_lists_and_a_missing_primary_is_added()
+    {
+        await using var cluster = Create("haproxy");
+        await cluster.StartAsync("mariadb");
+        var (unlisted, listed) = cluster.Servers[1].Port < cluster.Servers[2].Port ? (1, 2) : (2, 1);
+        await DeleteAsync(unlisted);
+        await UntilReportedAsync(cluster, "which could be promoted");
+
+        cluster.Servers[0].Kill();
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[listed]);
+
+        await cluster.UntilAsync("the new primary is deleted", async () =>
+            (await DeleteAsync(listed)).Contains("Server deleted", StringComparison.Ordinal)
+        );
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[listed]);
+
+        Task<string> DeleteAsync(int index)
+        {
+            var server = $"shop-primary/db{index + 1}";
+            return cluster.Router.AskAsync(
+                $"set server {server} state maint; shutdown sessions server {server}; del server {server}",
+                Cancellation
+            );
+        }
+    }
+
+    [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
+    public async Task A_PgBouncer_that_shares_its_port_is_a_finding()
+    {
+        await using var cluster = Create("pgbouncer");
+        await cluster.StartAsync("postgresql");
+
+        await ReconfigureAsync(cluster, "common.ini", "pool_mode", "so_reuseport = 1\npool_mode");
+
+        await UntilReportedAsync(cluster, "so_reuseport is on");
+    }
+
     private static async Task ReconfigureAsync(RoutedCluster cluster, string file, string before, string after)
     {
         var path = Path.Combine(cluster.Router.Folder, file);

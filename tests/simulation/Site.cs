@@ -34,6 +34,9 @@ internal sealed class Site : IDisposable
     /// <summary>The name under which the managers know the cluster.</summary>
     public string ClusterId { get; set; } = "";
 
+    /// <summary>The faults that keep agents from reaching each other.</summary>
+    public int AgentPortBlockers { get; set; }
+
     public Application Application { get; }
 
     public List<HostAgent> Agents { get; }

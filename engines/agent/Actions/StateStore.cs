@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Google.Protobuf;
 using Ham4Db.OpenGaussAgent.Fencing;
 
 namespace Ham4Db.OpenGaussAgent.Actions;
@@ -36,20 +37,8 @@ internal class StateStore
 
     public void SaveState(StoredState state) => Write(_state, state, StoredJson.Default.StoredState);
 
-    public StoredOperation? LoadOperation(string id)
-    {
-        var path = PathOf(id);
-        try
-        {
-            return File.Exists(path)
-                ? JsonSerializer.Deserialize(File.ReadAllBytes(path), StoredJson.Default.StoredOperation)
-                : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    public StoredOperation? LoadOperation(string id) =>
+        PathOf(id) is var path && File.Exists(path) ? ReadOperation(path) : null;
 
     public void SaveOperation(string id, StoredOperation operation) =>
         Write(PathOf(id), operation, StoredJson.Default.StoredOperation);
@@ -59,21 +48,12 @@ internal class StateStore
         new DirectoryInfo(_operations)
             .EnumerateFiles("*.json")
             .OrderBy(file => file.LastWriteTimeUtc)
-            .Select(file =>
-            {
-                try
-                {
-                    return JsonSerializer.Deserialize(
-                        File.ReadAllBytes(file.FullName),
-                        StoredJson.Default.StoredOperation
-                    );
-                }
-                catch (JsonException)
-                {
-                    return null;
-                }
-            })
+            .Select(file => ReadOperation(file.FullName))
             .OfType<StoredOperation>();
+
+    /// <summary>The records that cannot be read. Their operations count as unknown, and every action can be repeated.</summary>
+    public IEnumerable<string> FindDamagedOperations() =>
+        Directory.EnumerateFiles(_operations, "*.json").Where(path => ReadOperation(path) is null);
 
     /// <summary>Forgets the oldest beyond a number that no caller comes back to.</summary>
     /// <param name="expendable">The IDs of the operations to forget first.</param>
@@ -111,6 +91,20 @@ internal class StateStore
             _operations,
             Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)))[..32] + ".json"
         );
+
+    private static StoredOperation? ReadOperation(string path)
+    {
+        try
+        {
+            var stored = JsonSerializer.Deserialize(File.ReadAllBytes(path), StoredJson.Default.StoredOperation);
+            _ = Protocol.Operation.Parser.ParseJson(stored?.Operation ?? "");
+            return stored;
+        }
+        catch (Exception e) when (e is JsonException or InvalidJsonException or InvalidProtocolBufferException)
+        {
+            return null;
+        }
+    }
 
     private static T Load<T>(string path, T initial, JsonTypeInfo<T> type)
     {

@@ -3,6 +3,7 @@ using Ham4Db.OpenGaussAgent.Fencing;
 
 namespace Ham4Db.OpenGaussAgent.Actions;
 
+[JsonSourceGenerationOptions(RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(StoredLease))]
 [JsonSerializable(typeof(StoredOperation))]
 [JsonSerializable(typeof(StoredState))]

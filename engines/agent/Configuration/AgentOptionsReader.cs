@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
 
@@ -38,7 +39,7 @@ internal static class AgentOptionsReader
         }
         catch (InvalidDataException e)
         {
-            throw new ConfigurationException($"{file} is not valid JSON: {e.InnerException?.Message ?? e.Message}", e);
+            throw new ConfigurationException($"{file} is not valid JSON: {Explain(e)}", e);
         }
     }
 
@@ -80,6 +81,14 @@ internal static class AgentOptionsReader
         AgentOptionsCheck.Check(options, reader.Errors);
         reader.Errors.AddRange(reader.UnknownKeys().Select(key => $"{key} is not a configuration key of the agent."));
         return reader.Errors.Count == 0 ? options : throw new ConfigurationException(string.Join('\n', reader.Errors));
+    }
+
+    private static string Explain(Exception exception)
+    {
+        var cause = exception.GetBaseException();
+        return cause is JsonException { LineNumber: { } line }
+            ? $"line {line + 1}: {cause.Message.Split(" LineNumber:")[0]}"
+            : cause.Message;
     }
 
     private static DatabaseOptions ReadDatabase(SettingReader reader, string stateFolder)

@@ -29,6 +29,7 @@ internal sealed class LeaseGuard(
     private StoredLease _saved = lease.State;
     private volatile int _readerPid;
     private string _problem = "";
+    private string _unreached = "";
 
     private DatabaseProcess Server => process.Read().Process;
 
@@ -46,27 +47,47 @@ internal sealed class LeaseGuard(
         {
             lease.Change(state => state with { IsSuspended = true });
         }
+        var firstPoll = witnesses.RunAsync(stoppingToken);
+        var polling = KeepPollingAsync(firstPoll, stoppingToken);
         if (!lease.State.IsSuspended)
         {
+            // A server that has outlived its agent has had no fence meanwhile, and a busy host is slow to connect.
+            // One that has restarted may have been replaced long ago.
+            var limit = Server.Pid == lease.State.WriterPid ? options.Fencing.Lease : options.Fencing.Lease / 4;
+
             // The server may have become a replica while no agent ran, and must not be suspended as a primary.
             var observing = Task.WhenAny(
                 ObserveAsync(stoppingToken),
                 Task.Delay(options.Fencing.Lease / 4, time, stoppingToken)
             );
-            await Task.WhenAll(
-                witnesses.RunAsync(stoppingToken),
-                lease.AwaitFirstRenewalAsync(stoppingToken),
-                observing
-            );
+            await Task.WhenAll(lease.AwaitFirstRenewalAsync(limit, firstPoll, stoppingToken), observing);
         }
 
         // The loops are separate so that no peer, query or disk write can delay the suspension.
         await Task.WhenAll(
             RepeatAsync(Tick, EnforceAsync, stoppingToken),
             RepeatAsync(Tick, SettleAsync, stoppingToken),
-            RepeatAsync(options.Fencing.Renewal, witnesses.RunAsync, stoppingToken),
+            polling,
             RepeatAsync(options.Fencing.Renewal, ObserveAsync, stoppingToken)
         );
+    }
+
+    private async Task KeepPollingAsync(Task firstPoll, CancellationToken stopping)
+    {
+        await firstPoll;
+        await RepeatAsync(options.Fencing.Renewal, PollAsync, stopping);
+    }
+
+    private async Task PollAsync(CancellationToken cancellationToken)
+    {
+        await witnesses.RunAsync(cancellationToken);
+        var unreached = string.Join(", ", lease.UnreachedWitnesses);
+        if (unreached.Length > 0 && unreached != _unreached)
+        {
+            Log.Unconfirmed(logger, unreached);
+        }
+
+        _unreached = unreached;
     }
 
     private async Task RepeatAsync(TimeSpan interval, Func<CancellationToken, Task> step, CancellationToken stopping)

@@ -15,4 +15,5 @@ internal sealed record LeaseTerms(string? Verdict, IReadOnlyList<LeaseReplica>? 
 /// <param name="Name">The managers' name for it.</param>
 /// <param name="Agent">The host and HTTP port of its agent.</param>
 /// <param name="Counts">The promotion gate counts it, and its agent sends heartbeats.</param>
-internal sealed record LeaseReplica(string Name, string Agent, bool Counts);
+/// <param name="ConfirmedMillisecondsAgo">When the manager last saw it connected to this server; null if it has not looked.</param>
+internal sealed record LeaseReplica(string Name, string Agent, bool Counts, double? ConfirmedMillisecondsAgo = null);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Hosting;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Registration;
@@ -6,7 +7,7 @@ using Ham4Db.OpenGaussAgent.Registration;
 namespace Ham4Db.OpenGaussAgent.Fencing;
 
 /// <summary>Tells the primary's agent whom this server follows. Callers share a query, because they need no credentials.</summary>
-internal sealed class SourceReport(IDatabase database, TimeProvider time, ILogger logger)
+internal sealed class SourceReport(IDatabase database, OperationDesk desk, TimeProvider time, ILogger logger)
 {
     public const string Route = "/replication-source";
 
@@ -16,6 +17,7 @@ internal sealed class SourceReport(IDatabase database, TimeProvider time, ILogge
     private Task<FollowedSource>? _query;
     private long _queriedAt;
     private string _problem = "";
+    private (FollowedSource Source, int Ended)? _connected;
 
     public async Task<string> ReadAsync(CancellationToken cancellationToken)
     {
@@ -42,11 +44,27 @@ internal sealed class SourceReport(IDatabase database, TimeProvider time, ILogge
         }
     }
 
+    // A standby cannot connect to a suspended primary. It still follows it, unless a manager has acted on it since.
+    private FollowedSource Presume() =>
+        _connected is var (source, ended) && desk.RunningId.Length == 0 && ended == desk.Ended
+            ? source with
+            {
+                IsConnected = false,
+            }
+            : FollowedSource.None;
+
     private async Task<FollowedSource> QueryAsync()
     {
         try
         {
-            return await database.ReadSourceAsync(CancellationToken.None);
+            var ended = desk.Ended;
+            var source = await database.ReadSourceAsync(CancellationToken.None);
+            if (source.IsConnected)
+            {
+                _connected = (source, ended);
+            }
+
+            return source == FollowedSource.Searching ? Presume() : source;
         }
         catch (ActionFailedException e)
         {

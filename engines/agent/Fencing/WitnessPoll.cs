@@ -14,17 +14,20 @@ internal sealed class WitnessPoll(
     AgentOptions options,
     WriteLease lease,
     ServerProcess process,
+    ServerProof proof,
     HttpClients clients,
     TimeProvider time
 ) : IDisposable
 {
     private readonly Lazy<HttpClient> _client = new(() => CreateClient(clients, options.Fencing.Lease / 4));
 
+    // An agent that could not suspend the server, or might suspend another one, must not promise to.
+    private bool MayPromise => !proof.IsInDoubt && process.MaySignal(process.Read().Process.Pid);
+
     public Task RunAsync(CancellationToken cancellationToken)
     {
-        // An agent that could not suspend its server must not promise to, so it takes no witnesses.
         var peers = lease.Peers;
-        var asks = peers.Count > 0 && (lease.IsRequired || process.MaySignal(process.Read().Process.Pid));
+        var asks = peers.Count > 0 && (lease.IsRequired || MayPromise);
         return asks
             ? Task.WhenAll(peers.Select(peer => AskAsync(peer.Name, peer.Agent, cancellationToken)))
             : Task.CompletedTask;

@@ -10,9 +10,13 @@ namespace Ham4Db.OpenGaussAgent.Fencing;
 /// </remarks>
 internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeProvider time)
 {
+    private static readonly TimeSpan UnreachedAfter = TimeSpan.FromSeconds(30);
+
+    private readonly long _startedAt = time.GetTimestamp();
     private readonly Lock _lock = new();
     private readonly Dictionary<Uri, (long AskedAt, LeaseTerms? Terms)> _answers = [];
     private readonly Dictionary<string, long> _confirmations = [];
+    private readonly Dictionary<string, long> _relayed = [];
 
     public StoredLease State { get; private set; } =
         options.Fencing.UsesLease ? stored : stored with { Witnesses = [] };
@@ -39,11 +43,17 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
             lock (_lock)
             {
                 return State.Witnesses.Count(witness =>
-                    _confirmations.TryGetValue(witness.Name, out var at) && IsCurrent(at)
+                    HasCurrent(_confirmations, witness) || HasCurrent(_relayed, witness)
                 );
             }
         }
     }
+
+    /// <summary>The witnesses whose agents have missed a renewal. The managers ask those replicas instead.</summary>
+    public IReadOnlyList<string> LateWitnesses => FindSilent(options.Fencing.Renewal * 2);
+
+    /// <summary>The witnesses whose agents have been silent for longer than a restart takes.</summary>
+    public IReadOnlyList<string> UnreachedWitnesses => FindSilent(UnreachedAfter);
 
     public bool Holds
     {
@@ -96,11 +106,14 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
 
     private bool IsUnanimous => Managers > 0 && Grants.Count == Managers;
 
-    /// <summary>Gives the managers as long as a witness has to answer an agent that has just started.</summary>
-    public async Task AwaitFirstRenewalAsync(CancellationToken cancellationToken)
+    /// <summary>Waits for the first renewal of an agent that has just started, or for its refusal.</summary>
+    /// <param name="limit">The longest wait.</param>
+    /// <param name="firstPoll">The first round of the witnesses, which can outweigh a manager's refusal.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public async Task AwaitFirstRenewalAsync(TimeSpan limit, Task firstPoll, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
-        while (!Holds && !IsRefused && time.GetElapsedTime(started) < options.Fencing.Lease / 4)
+        while (!Holds && !(IsRefused && firstPoll.IsCompleted) && time.GetElapsedTime(started) < limit)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(20), time, cancellationToken);
         }
@@ -119,6 +132,11 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
             else if (!State.IsSuspended && _answers.Values.Count(answer => answer.Terms is null) == Managers)
             {
                 State = State with { IsOffered = false, Witnesses = [] };
+            }
+
+            foreach (var replica in terms?.Replicas ?? [])
+            {
+                HearRelayed(replica, askedAt);
             }
 
             if (State.Witnesses.Any(HasLeft))
@@ -158,6 +176,33 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
             State = change(State);
         }
     }
+
+    // The age is counted back from the request, so the confirmation is never taken for newer than it is.
+    private void HearRelayed(LeaseReplica replica, long askedAt)
+    {
+        if (replica.ConfirmedMillisecondsAgo is >= 0 and var age && age < options.Fencing.Lease.TotalMilliseconds)
+        {
+            var at = askedAt - (long)(age / 1000 * time.TimestampFrequency);
+            _relayed[replica.Name] = Math.Max(at, _relayed.GetValueOrDefault(replica.Name, long.MinValue));
+        }
+    }
+
+    private List<string> FindSilent(TimeSpan silence)
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. State
+                    .Witnesses.Select(witness => witness.Name)
+                    .Where(name => time.GetElapsedTime(_confirmations.GetValueOrDefault(name, _startedAt)) > silence)
+                    .Order(StringComparer.Ordinal),
+            ];
+        }
+    }
+
+    private bool HasCurrent(Dictionary<string, long> confirmations, Witness witness) =>
+        confirmations.TryGetValue(witness.Name, out var at) && IsCurrent(at);
 
     // A manager that is cut off with the primary also finds the replicas gone, so its word alone does not remove them.
     private bool HasLeft(Witness witness) =>

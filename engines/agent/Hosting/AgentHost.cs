@@ -1,5 +1,5 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
+using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.OpenGaussAgent.Access;
 using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Commands;
@@ -59,6 +59,11 @@ internal static class AgentHost
         var app = builder.Build();
         // Ends what a former agent left before anything can be asked.
         _ = app.Services.GetRequiredService<OperationDesk>();
+        foreach (var file in app.Services.GetRequiredService<StateStore>().FindDamagedOperations())
+        {
+            Log.DamagedOperation(app.Logger, file);
+        }
+
         var (gate, http) = (
             app.Services.GetRequiredService<AccessGate>(),
             app.Services.GetRequiredService<HttpAnswers>()
@@ -154,9 +159,9 @@ internal static class AgentHost
         kestrel.Listen(address, options.Port, listen =>
         {
             listen.Protocols = HttpProtocols.Http2;
-            if (options.Access.UsesTls)
+            if (kestrel.ApplicationServices.GetRequiredService<OwnCertificate>().Files is { } certificate)
             {
-                listen.UseHttps(https => Secure(https, options.Access));
+                listen.UseHttps(https => Secure(https, certificate, options.Access));
             }
         });
         kestrel.Listen(address, options.Port == 0 ? 0 : options.Port + 1, listen =>
@@ -170,9 +175,14 @@ internal static class AgentHost
         kestrel.Listen(address, options.Original.Port + 1, listen => listen.Protocols = HttpProtocols.Http1);
     }
 
-    private static void Secure(HttpsConnectionAdapterOptions https, AccessOptions access)
+    private static void Secure(
+        HttpsConnectionAdapterOptions https,
+        RenewedCertificate certificate,
+        AccessOptions access
+    )
     {
-        https.ServerCertificate = X509Certificate2.CreateFromPemFile(access.CertificateFile, access.KeyFile);
+        https.ServerCertificate = certificate.Current.TargetCertificate;
+        https.OnAuthenticate = (_, tls) => tls.ServerCertificateContext = certificate.Current;
         if (access.ClientAuthorityFile.Length == 0)
         {
             return;

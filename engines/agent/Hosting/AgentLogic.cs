@@ -1,3 +1,4 @@
+using Ham4Db.OpenGaussAgent.Access;
 using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Fencing;
@@ -22,11 +23,14 @@ internal static class AgentLogic
             .AddSingleton<RebuildJournal>()
             .AddSingleton<RebuildActions>()
             .AddSingleton<IdentityCheck>()
+            .AddSingleton<ServerProof>()
+            .AddSingleton<OwnCertificate>()
             .AddSingleton<Contacts>()
             .AddSingleton(provider => provider.GetRequiredService<StateStore>().LoadLease())
             .AddSingleton<WriteLease>()
             .AddSingleton<WitnessPoll>()
             .AddSingleton<SourceReport>()
+            .AddHostedService(provider => provider.GetRequiredService<ServerProof>())
             .AddHostedService<FenceGuard>()
             .AddHostedService<LeaseGuard>()
             .AddHostedService<Heartbeat>();

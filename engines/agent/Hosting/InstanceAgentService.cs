@@ -14,13 +14,17 @@ internal sealed class InstanceAgentService(
     OperationDesk desk,
     LeaseTable leases,
     IDatabase database,
+    ServerProof proof,
     BackupDonor? donor = null
 ) : InstanceAgent.InstanceAgentBase
 {
-    public override Task<Instance> Describe(DescribeRequest request, ServerCallContext context) =>
-        RequestCheck.CheckSource(request.SourceHost) is var (code, message)
+    public override Task<Instance> Describe(DescribeRequest request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        return RequestCheck.CheckSource(request.SourceHost) is var (code, message)
             ? throw new RpcException(new Status(code, message))
             : describer.DescribeAsync(request, context.CancellationToken);
+    }
 
     public override Task<LeaseState> Lease(LeaseRequest request, ServerCallContext context)
     {
@@ -29,12 +33,12 @@ internal sealed class InstanceAgentService(
         return Task.FromResult(state);
     }
 
-    public override Task<Operation> Act(ActRequest request, ServerCallContext context) =>
-        runner.ActAsync(
-            request,
-            context.GetHttpContext().Features.Get<Caller>()?.Name ?? "",
-            context.CancellationToken
-        );
+    public override Task<Operation> Act(ActRequest request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        var caller = context.GetHttpContext().Features.Get<Caller>()?.Name ?? "";
+        return runner.ActAsync(request, caller, context.CancellationToken);
+    }
 
     public override Task<Operation> GetOperation(OperationRequest request, ServerCallContext context) =>
         Task.FromResult(Find(request.OperationId));
@@ -59,6 +63,7 @@ internal sealed class InstanceAgentService(
 
     public override async Task<LogPart> ReadLog(LogRequest request, ServerCallContext context)
     {
+        EnsureRightServer();
         if (request.Timeline == 0)
         {
             throw new RpcException(new Status(StatusCode.InvalidArgument, "'timeline' is 0; timelines begin at 1."));
@@ -76,13 +81,25 @@ internal sealed class InstanceAgentService(
         }
     }
 
-    public override Task<BackupOffer> OfferBackup(BackupRequest request, ServerCallContext context) =>
-        Task.FromResult(
+    public override Task<BackupOffer> OfferBackup(BackupRequest request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        return Task.FromResult(
             donor?.Offer()
                 ?? throw new RpcException(
                     new Status(StatusCode.Unimplemented, "Only an agent with the engine mariadb streams backups.")
                 )
         );
+    }
+
+    // A description of the wrong server does harm too: the manager would take its death for the member's.
+    private void EnsureRightServer()
+    {
+        if (proof.Problem is { } problem)
+        {
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, problem));
+        }
+    }
 
     private Operation Find(string id) =>
         desk.Get(id)

@@ -88,4 +88,17 @@ internal static partial class Log
 
     [LoggerMessage(44, LogLevel.Warning, "This replica cannot renew its primary's write lease: {Message}")]
     public static partial void NoWitness(ILogger logger, string message);
+
+    [LoggerMessage(
+        45,
+        LogLevel.Warning,
+        "These replicas' agents do not confirm the write lease: {Replicas}. Check that their HTTP ports are open."
+    )]
+    public static partial void Unconfirmed(ILogger logger, string replicas);
+
+    [LoggerMessage(50, LogLevel.Error, "{Problem} The agent refuses all requests until that is corrected.")]
+    public static partial void WrongServer(ILogger logger, string problem);
+
+    [LoggerMessage(51, LogLevel.Warning, "{File} is damaged and is ignored. A manager may repeat its operation.")]
+    public static partial void DamagedOperation(ILogger logger, string file);
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.OpenGaussAgent.Instances;
 
@@ -9,6 +10,26 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 internal sealed record FollowedSource(string Digest, bool IsConnected)
 {
     public static FollowedSource None { get; } = new("", false);
+
+    /// <summary>A standby that chooses its own source, has none, and is not locked out of any.</summary>
+    public static FollowedSource Searching { get; } = new("searching", false);
+
+    /// <summary>The source of an openGauss standby.</summary>
+    public static FollowedSource Of(Instance standby) =>
+        standby switch
+        {
+            { Answers: true, Receiver.Channel: { RemoteAddress.Length: > 0 } channel } => At(
+                $"{channel.RemoteAddress}:{channel.RemotePort}",
+                isConnected: true
+            ),
+            {
+                Answers: true,
+                Role: Role.Standby,
+                State: not State.Promoting,
+                ConnectionMode: ConnectionMode.ConnectionPolling
+            } => Searching,
+            _ => None,
+        };
 
     public static FollowedSource At(string address, bool isConnected) =>
         new(Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(address))), isConnected);

@@ -6,10 +6,10 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 internal interface IDatabase
 {
     /// <summary>Whether the data directory can be marked so that the server starts only as a standby.</summary>
-    bool CanDemote => false;
+    bool CanDemote { get; }
 
     /// <summary>Whether the agent can keep the server from running as a primary.</summary>
-    bool CanFence => true;
+    bool CanFence { get; }
 
     /// <summary>Other directories that the server writes to, absolute or relative to the data directory.</summary>
     IReadOnlyList<string> StorageFolders => ["pg_wal", "pg_xlog", "base"];
@@ -44,21 +44,17 @@ internal interface IDatabase
 
     /// <summary>The source that the server follows.</summary>
     /// <exception cref="ActionFailedException">The server did not say.</exception>
-    async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken) =>
-        await DescribeAsync(members: false, cancellationToken)
-            is { Answers: true, Receiver.Channel: { RemoteAddress.Length: > 0 } channel }
-            ? FollowedSource.At($"{channel.RemoteAddress}:{channel.RemotePort}", isConnected: true)
-            : FollowedSource.None;
+    Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken);
 
     /// <summary>Whether a server process is known to refuse writes after its start.</summary>
-    bool StartsReadOnly(int pid) => false;
+    bool StartsReadOnly(int pid);
 
     /// <summary>Keeps a suspended primary from restarting as a primary while the agent is down, if the engine can.</summary>
-    void BlockRestart() { }
+    void BlockRestart();
 
     /// <summary>Undoes <see cref="BlockRestart"/>.</summary>
-    Task UnblockRestartAsync(IActionProgress progress, CancellationToken cancellationToken) => Task.CompletedTask;
+    Task UnblockRestartAsync(IActionProgress progress, CancellationToken cancellationToken);
 
     /// <summary>Kills a suspended primary that was replaced, and leaves it ready for its rejoin.</summary>
-    Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken) => StopHardAsync(cancellationToken);
+    Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken);
 }

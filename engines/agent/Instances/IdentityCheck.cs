@@ -60,6 +60,44 @@ internal sealed class IdentityCheck(
             : $"{Folder} may hold the data of another server: {reason}. Correct the agent's Database:DataFolder, or empty the directory if its data is not needed.";
     }
 
+    /// <summary>Compares the agent's server with a running one. Any value can be equal by accident, so all are compared.</summary>
+    /// <returns>The first difference, and whether the agent's server has answered every question.</returns>
+    public async Task<(string? Difference, bool IsComplete)> CompareAsync(
+        NamedServer named,
+        CancellationToken cancellationToken
+    )
+    {
+        var process = server.Read().Process;
+        if (!process.Alive)
+        {
+            return ($"that server responds, but no server runs in {Folder}", false);
+        }
+
+        // A path alone proves nothing, because the server can have other mounts than the agent.
+        var holder =
+            named.DataFolder is { Length: > 0 } folder && folder != Folder ? server.ReadIn(folder).Process : process;
+        if (holder.Pid > 0 && process.Pid > 0 && holder.Pid != process.Pid)
+        {
+            return ($"that server runs in {named.DataFolder}, and another one runs in {Folder}", false);
+        }
+
+        var own = await database.IdentifyAsync(cancellationToken);
+        var difference = named switch
+        {
+            { Identifier.Length: > 0 }
+                when own.Identifier.Length > 0
+                    && !own.Identifier.Equals(named.Identifier, StringComparison.OrdinalIgnoreCase) =>
+                $"that server's identifier is {named.Identifier}, but {Folder} has {own.Identifier}",
+            { ServerNumber: > 0 } when own.ServerNumber > 0 && own.ServerNumber != named.ServerNumber =>
+                $"that server's server_id is {named.ServerNumber}, but the agent's server has {own.ServerNumber}",
+            { StartedAtUnixMicroseconds: { } started }
+                when own.StartedAtUnixMicroseconds is { } ownStart && ownStart != started =>
+                "the two servers started at different times",
+            _ => null,
+        };
+        return (difference, own.StartedAtUnixMicroseconds is not null && named.StartedAtUnixMicroseconds is not null);
+    }
+
     // The copies of a cluster share its identifier, so only the process tells a running server from them.
     private static string? CompareProcess(MemberIdentity member, DataIdentity own, bool isRunning) =>
         member switch

@@ -8,6 +8,9 @@ internal class ServerProcess(DatabaseOptions options)
 {
     public virtual Postmaster Read() => Postmaster.Read(options);
 
+    /// <summary>The server that runs in another data directory of this host.</summary>
+    public virtual Postmaster ReadIn(string folder) => Postmaster.Read(options with { DataFolder = folder });
+
     public virtual bool MaySignal(int pid) => ProcessTable.MaySignal(pid);
 
     public virtual void Suspend(int pid) => ProcessTable.Suspend(pid);

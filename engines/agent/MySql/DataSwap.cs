@@ -11,13 +11,15 @@ internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, Rebui
 
     public string Copy => Path.Combine(options.MySql.WorkFolder, "ham4db-copy");
 
+    public string OldData => Path.Combine(options.MySql.WorkFolder, $"ham4db-old-{order}");
+
     public IEnumerable<string> OldFolders => Places.Select(place => place.Aside).Where(Directory.Exists);
 
     // Old binary logs would bring the lost GTIDs back, so they are set aside wherever they are.
     private IEnumerable<(string Folder, string Aside)> Places =>
         layout
             .OuterLogFolders.Select(folder => (folder, Path.Combine(folder, $"ham4db-old-logs-{order}")))
-            .Prepend((options.DataFolder, Path.Combine(options.MySql.WorkFolder, $"ham4db-old-{order}")));
+            .Prepend((options.DataFolder, OldData));
 
     public void Install()
     {

@@ -12,6 +12,8 @@ namespace Ham4Db.OpenGaussAgent.MySql;
 internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, FileLayout layout, TimeProvider time)
     : IDatabase
 {
+    public bool CanDemote => false;
+
     public bool CanFence => false;
 
     public IReadOnlyList<string> StorageFolders => [.. layout.StorageFolders];
@@ -103,6 +105,12 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
 
     public bool StartsReadOnly(int pid) =>
         StartOptions.AreReadOnly(pid, options.Database.DataFolder, options.Database.MySql.IsMariaDb);
+
+    // Only the option files decide how the server starts, and the agent does not edit them.
+    public void BlockRestart() { }
+
+    public Task UnblockRestartAsync(IActionProgress progress, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 
     public async Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken)
     {

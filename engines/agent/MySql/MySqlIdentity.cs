@@ -14,11 +14,14 @@ internal sealed class MySqlIdentity(DatabaseOptions options, MySqlServer server)
         // Both terms use the statement's start time, so the manager gets exactly the same result.
         var status = options.MySql.IsMariaDb ? "information_schema.GLOBAL_STATUS" : "performance_schema.global_status";
         var sql =
-            $"SELECT @@port, (SELECT UNIX_TIMESTAMP() - CAST(VARIABLE_VALUE AS SIGNED) FROM {status} WHERE VARIABLE_NAME = 'Uptime')";
+            $"SELECT @@port, (SELECT UNIX_TIMESTAMP() - CAST(VARIABLE_VALUE AS SIGNED) FROM {status} WHERE VARIABLE_NAME = 'Uptime'), @@server_id";
         try
         {
             var row = (await server.QueryAsync(sql, cancellationToken))[0];
-            return new(ReadUuid(), (int?)Number(row[0]), Number(row[1]) * MicrosecondsPerSecond);
+            return new(ReadUuid(), (int?)Number(row[0]), Number(row[1]) * MicrosecondsPerSecond)
+            {
+                ServerNumber = Number(row[2]) ?? 0,
+            };
         }
         catch (ActionFailedException)
         {

@@ -16,6 +16,7 @@ internal sealed class MySqlReplacement(
     TimeProvider time
 ) : IDataReplacement
 {
+    private const int MostContents = 2000;
     private const string WasRunning = "was-running";
     private const string Stopped = "stopped";
     private const string Installed = "installed";
@@ -23,7 +24,7 @@ internal sealed class MySqlReplacement(
 
     /// <summary>The files of all schemas that a new installation does not have.</summary>
     public static IEnumerable<string> UserFiles(string dataFolder) =>
-        UserSchemas(dataFolder).SelectMany(Folders.Entries).Where(path => Path.GetFileName(path) != "db.opt");
+        DataContents.Schemas(dataFolder).SelectMany(Folders.Entries).Where(path => Path.GetFileName(path) != "db.opt");
 
     // A MySQL schema has an empty directory if its tables are in a shared tablespace.
     public DataFacts Inspect() =>
@@ -31,8 +32,9 @@ internal sealed class MySqlReplacement(
         {
             HoldsData = options.MySql.IsMariaDb
                 ? UserFiles(options.DataFolder).Any()
-                : UserSchemas(options.DataFolder).Any(),
+                : DataContents.Schemas(options.DataFolder).Any(),
             Bytes = Folders.Size(options.DataFolder, file => !FileLayout.IsNumbered(file.Name)),
+            Contents = { DataContents.Names(options.DataFolder).Except(options.KeepFiles).Take(MostContents) },
         };
 
     public async Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
@@ -98,7 +100,21 @@ internal sealed class MySqlReplacement(
         var swap = SwapOf(request);
         foreach (var folder in swap.OldFolders)
         {
-            if (request.Rebuild.DeleteOldData && journal.Has(request.Order, Installed))
+            // The export covers only what was logged.
+            var unsaved =
+                folder == swap.OldData
+                    ? DataContents
+                        .Names(folder)
+                        .Where(name => !Path.Exists(Path.Combine(options.DataFolder, name)))
+                        .ToList()
+                    : [];
+            if (unsaved.Count > 0)
+            {
+                progress.Warn(
+                    $"The old data was kept in {folder}, because only it has {string.Join(", ", unsaved.Take(10))}. Delete it when you no longer need it."
+                );
+            }
+            else if (request.Rebuild.DeleteOldData && journal.Has(request.Order, Installed))
             {
                 Folders.Delete(folder);
             }
@@ -110,15 +126,6 @@ internal sealed class MySqlReplacement(
         await method.AbortAsync(cancellationToken);
         Folders.Delete(swap.Copy);
     }
-
-    private static IEnumerable<string> UserSchemas(string dataFolder) =>
-        Folders
-            .Entries(dataFolder)
-            .Where(Directory.Exists)
-            .Where(path =>
-                Path.GetFileName(path)
-                    is not ("mysql" or "sys" or "performance_schema" or "lost+found" or ['#' or '.', ..])
-            );
 
     private DataSwap SwapOf(ActRequest request) => new(options, layout, journal, request.Order);
 

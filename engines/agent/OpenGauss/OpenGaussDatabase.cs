@@ -29,6 +29,10 @@ internal sealed class OpenGaussDatabase(
     private string _systemIdentifier = "";
     private (string Role, long At, ControlData Data)? _control;
 
+    public bool CanDemote => false;
+
+    public bool CanFence => true;
+
     private ConnectionLock Connections => new(programs, _look, session);
 
     public async Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken)
@@ -226,6 +230,20 @@ internal sealed class OpenGaussDatabase(
             options.Fencing.StopTimeout,
             cancellationToken
         );
+
+    public async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken) =>
+        FollowedSource.Of(await DescribeAsync(members: false, cancellationToken));
+
+    // Whoever starts openGauss chooses its role, and no file can override that. The agent's fence takes this place.
+    public bool StartsReadOnly(int pid) => false;
+
+    public void BlockRestart() { }
+
+    public Task UnblockRestartAsync(IActionProgress progress, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken) =>
+        StopHardAsync(cancellationToken);
 
     private async Task StopAsync(StopMode mode, IActionProgress? progress, CancellationToken cancellationToken)
     {

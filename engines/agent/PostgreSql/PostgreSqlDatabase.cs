@@ -27,6 +27,8 @@ internal sealed class PostgreSqlDatabase(
     private readonly ServerEnvironment _environment = new(options.StateFolder);
     private string _systemIdentifier = "";
 
+    public bool CanFence => true;
+
     public bool CanDemote => true;
 
     public async Task<Instance> DescribeAsync(bool members, CancellationToken cancellationToken)

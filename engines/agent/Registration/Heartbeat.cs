@@ -4,6 +4,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
+using Ham4Db.OpenGaussAgent.Access;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Fencing;
 using Ham4Db.OpenGaussAgent.Hosting;
@@ -18,6 +19,8 @@ internal sealed class Heartbeat(
     AgentPorts ports,
     Contacts contacts,
     WriteLease lease,
+    ServerProof proof,
+    OwnCertificate certificate,
     HttpClients clients,
     TimeProvider time,
     ILogger logger
@@ -60,7 +63,7 @@ internal sealed class Heartbeat(
                     || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
                 )
             {
-                Log.NotRegistered(logger, server, e.Message);
+                Log.NotRegistered(logger, server, Explain(e));
                 reached = false;
             }
 
@@ -127,6 +130,11 @@ internal sealed class Heartbeat(
             throw new HttpRequestException(reason);
         }
 
+        if (answer?.Server is { } named)
+        {
+            proof.Hear(named);
+        }
+
         if (answer is not null && options.Fencing.UsesLease)
         {
             lease.HearManager(server, askedAt, answer.Lease);
@@ -156,6 +164,11 @@ internal sealed class Heartbeat(
             return null;
         }
     }
+
+    private static string Explain(Exception exception) =>
+        exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+            ? $"TLS failed: {exception.GetBaseException().Message.TrimEnd('.')}. Check that the manager uses TLS, and that Server:AuthorityFile holds its CA."
+            : exception.Message;
 
     private static string Clean(string? text) =>
         string.Concat((text ?? "").Where(c => !char.IsControl(c)).Take(MaxLoggedLength));
@@ -188,8 +201,16 @@ internal sealed class Heartbeat(
             FencingDecision.Bound(options.Fencing, state).TotalSeconds,
             options.Server.Addresses.Count,
             options.Fencing.UsesLease
-                ? new([.. state.Witnesses.Select(witness => witness.Name)], state.IsSuspended)
-                : null
+                ? new(
+                    [.. state.Witnesses.Select(witness => witness.Name)],
+                    state.IsSuspended,
+                    lease.LateWitnesses,
+                    lease.UnreachedWitnesses
+                )
+                : null,
+            !proof.IsProven,
+            proof.Problem,
+            certificate.Files?.FindNearExpiry(time.GetUtcNow())
         );
 
     private HttpClient NewClient()

@@ -1,4 +1,5 @@
 using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Instances;
 
 namespace Ham4Db.OpenGaussAgent.Registration;
 
@@ -15,11 +16,19 @@ internal sealed record RegistrationBody(
     double IntervalSeconds,
     double SelfFencingSeconds,
     int Managers,
-    LeaseBody? Lease
+    LeaseBody? Lease,
+    bool NeedsServer,
+    string? IdentityProblem,
+    DateTimeOffset? CertificateExpiresAt
 );
 
 /// <summary>The request for the write lease.</summary>
-internal sealed record LeaseBody(IReadOnlyList<string> Witnesses, bool IsSuspended);
+internal sealed record LeaseBody(
+    IReadOnlyList<string> Witnesses,
+    bool IsSuspended,
+    IReadOnlyList<string> Late,
+    IReadOnlyList<string> Unreached
+);
 
 /// <summary>A manager's answer. A refusal has only a detail.</summary>
-internal sealed record RegistrationAnswer(LeaseTerms? Lease, string? Warning, string? Detail);
+internal sealed record RegistrationAnswer(LeaseTerms? Lease, string? Warning, string? Detail, NamedServer? Server);

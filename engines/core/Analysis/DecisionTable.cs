@@ -37,7 +37,7 @@ static class DecisionTable
         new(
             FormerPrimaryDown,
             "FormerPrimaryDown",
-            i => i.IsDemoted && !i.IsInCharge && i.Lost && i.Replicas == 0,
+            i => i.IsDemoted && !i.IsInCharge && i.Lost && i.Valid == 0,
             "The former primary is down. It has been replaced.",
             None
         ),

@@ -39,6 +39,12 @@ public static class CheckTopic
     /// <summary>Whether the manager can call the agents, and whether the primary fences itself.</summary>
     public const string Agents = "agents";
 
+    /// <summary>Whether all managers are running.</summary>
+    public const string Managers = "managers";
+
+    /// <summary>Whether a certificate of a manager or an agent is about to expire.</summary>
+    public const string Certificates = "certificates";
+
     /// <summary>Whether a router follows the cluster.</summary>
     public const string Router = "router";
 

@@ -25,6 +25,10 @@ internal static class HealthCode
     public const string CheckFailed = "check-failed";
     public const string FailoverBlocksCommits = "failover-blocks-commits";
     public const string RouterProblem = "router-problem";
+    public const string AgentProblem = "agent-problem";
+    public const string ManagerMissing = "manager-missing";
+    public const string CertificateExpiring = "certificate-expiring";
+    public const string FailoverHeld = "failover-held";
     public const string DiskFilling = "disk-filling";
     public const string WeakCandidate = "weak-candidate";
     public const string Drift = "drift";

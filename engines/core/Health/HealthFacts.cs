@@ -31,6 +31,12 @@ public sealed record HealthFacts(ClusterTopology Topology, IReadOnlyList<Finding
     /// <summary>What keeps it from starting automatically; null for nothing.</summary>
     public FailoverHold? Hold { get; init; }
 
+    /// <summary>Why the failover of a failed primary was last refused; null if it was not.</summary>
+    public string? Refusal { get; init; }
+
+    /// <summary>How long a silent primary keeps its role; null if that is unknown.</summary>
+    public TimeSpan? Tolerance { get; init; }
+
     /// <summary>The periodic checks that failed.</summary>
     public IReadOnlyList<CheckLine> FailedChecks { get; init; } = [];
 

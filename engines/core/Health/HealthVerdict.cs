@@ -8,6 +8,16 @@ namespace Ham4Db.Core.Health;
 /// <summary>The one function that decides a cluster's health. The CLI, web UI, API and metrics only display it. Pure.</summary>
 public static class HealthVerdict
 {
+    // The checks that have reasons of their own. Any other one says that a failover would not work.
+    private static readonly Dictionary<string, string> CodeOfTopic = new(StringComparer.Ordinal)
+    {
+        [CheckTopic.Router] = HealthCode.RouterProblem,
+        [CheckTopic.Disk] = HealthCode.DiskFilling,
+        [CheckTopic.Agents] = HealthCode.AgentProblem,
+        [CheckTopic.Managers] = HealthCode.ManagerMissing,
+        [CheckTopic.Certificates] = HealthCode.CertificateExpiring,
+    };
+
     /// <summary>Judges a cluster.</summary>
     public static ClusterHealth Judge(HealthFacts facts)
     {
@@ -17,8 +27,7 @@ public static class HealthVerdict
             .Concat(OfFindings(facts))
             .Concat(MemberHealth.Of(facts))
             .Concat(OfDrift(facts))
-            .Concat(OfChecks(facts, CheckTopic.Router, HealthCode.RouterProblem))
-            .Concat(OfChecks(facts, CheckTopic.Disk, HealthCode.DiskFilling))
+            .Concat(OfChecks(facts))
             .Concat(failover)
             .OrderByDescending(reason => reason.State)
             .ToList();
@@ -84,6 +93,12 @@ public static class HealthVerdict
             yield break;
         }
 
+        if (topology.RunsWithoutAgent(primary))
+        {
+            yield return MemberHealth.AgentIsDown($"{primary.Key}");
+            yield break;
+        }
+
         if (!primary.IsLastCheckValid)
         {
             yield return new(
@@ -143,15 +158,21 @@ public static class HealthVerdict
         }
     }
 
-    private static IEnumerable<HealthReason> OfChecks(HealthFacts facts, string topic, string code) =>
+    private static IEnumerable<HealthReason> OfChecks(HealthFacts facts) =>
         facts
-            .FailedChecks.Where(line => line.Topic == topic)
+            .FailedChecks.Where(line => CodeOfTopic.ContainsKey(line.Topic))
             .Select(line => new HealthReason(
-                code,
-                HealthState.AtRisk,
+                CodeOfTopic[line.Topic],
+                IsRouterWithoutWriter(line, facts) ? HealthState.Down : HealthState.AtRisk,
                 line.Description,
-                $"ham4db check {facts.Topology.ClusterId}"
+                line.Topic is CheckTopic.Agents or CheckTopic.Managers
+                    ? line.Fix
+                    : $"ham4db check {facts.Topology.ClusterId}"
             ));
+
+    // A router's line names the server to which it fails to send writes.
+    private static bool IsRouterWithoutWriter(CheckLine line, HealthFacts facts) =>
+        line is { Topic: CheckTopic.Router, Instance: { } key } && key == facts.Topology.Primary?.Key;
 
     // The other kinds of differences have reasons of their own.
     private static IEnumerable<HealthReason> OfDrift(HealthFacts facts) =>
@@ -258,6 +279,11 @@ public static class HealthVerdict
 
         if (facts.Topology.Primary is not { IsLastCheckValid: true } primary)
         {
+            if (ExplainWait(facts) is { } wait)
+            {
+                yield return new(HealthCode.FailoverHeld, HealthState.AtRisk, wait, "");
+            }
+
             yield break;
         }
 
@@ -289,13 +315,37 @@ public static class HealthVerdict
 
         if (
             facts.FailedChecks.FirstOrDefault(line =>
-                line.Topic is not (CheckTopic.Router or CheckTopic.Disk) && !RefusesClients(line, primary)
+                !CodeOfTopic.ContainsKey(line.Topic) && !RefusesClients(line, primary)
             ) is
             { } failed
         )
         {
             yield return new(HealthCode.CheckFailed, HealthState.AtRisk, failed.Description, check);
         }
+    }
+
+    private static string? ExplainWait(HealthFacts facts)
+    {
+        if (
+            facts is not { IsRecovering: false, IsStale: false, Hold: null, Topology.Primary: { } primary }
+            || facts.Topology.RunsWithoutAgent(primary)
+        )
+        {
+            return null;
+        }
+
+        if (facts.Refusal is { } refusal)
+        {
+            return $"The failover is held. {refusal}";
+        }
+
+        var isUnconfirmed = facts.Findings.Any(finding =>
+            finding.Instance == primary.Key
+            && finding.Code is AnalysisCode.UnreachablePrimary or AnalysisCode.UnreachablePrimaryWithLaggingReplicas
+        );
+        return isUnconfirmed && primary.IsSilent && !primary.IsLastCheckPartial && facts.Tolerance is { } tolerance
+            ? $"A failover starts after {tolerance.TotalSeconds:0.#} s of silence, if the replicas have lost the primary too."
+            : null;
     }
 
     // A failover has not worked if the successor lacks tables, or can never have the cluster's durability.

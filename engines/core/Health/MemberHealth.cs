@@ -3,9 +3,10 @@ using Ham4Db.Core.Model;
 namespace Ham4Db.Core.Health;
 
 /// <summary>The part of <see cref="HealthVerdict"/> that concerns the members other than the primary.</summary>
-internal static class MemberHealth
+public static class MemberHealth
 {
     private const int MostNamed = 3;
+    private const string ShowAgents = "ham4db agents";
 
     /// <summary>A member's problem is the first rule that applies to it.</summary>
     private static readonly Rule[] Rules =
@@ -25,6 +26,13 @@ internal static class MemberHealth
             (_, member) => member.IsDiverged,
             names => $"The former primary {names} has diverged and may hold the only copy of committed transactions.",
             (_, member) => $"ham4db errant {member.Key}"
+        ),
+        new(
+            HealthCode.AgentProblem,
+            HealthState.Degraded,
+            (facts, member) => !IsExcused(member) && facts.Topology.RunsWithoutAgent(member),
+            names => AgentIsDown(names).Description,
+            (_, _) => ShowAgents
         ),
         new(
             HealthCode.FormerPrimaryDown,
@@ -67,7 +75,7 @@ internal static class MemberHealth
     ];
 
     /// <summary>One reason for each kind of problem, however many members have it.</summary>
-    public static IEnumerable<HealthReason> Of(HealthFacts facts)
+    internal static IEnumerable<HealthReason> Of(HealthFacts facts)
     {
         var topology = facts.Topology;
         return topology
@@ -104,7 +112,7 @@ internal static class MemberHealth
     public static bool IsExcused(ClusterMember member) =>
         member.InMaintenance || member.Downtime is { Reason: not Downtime.LostInRecovery };
 
-    public static bool Replicates(ClusterTopology topology, ClusterMember member)
+    internal static bool Replicates(ClusterTopology topology, ClusterMember member)
     {
         if (member.Snapshot.GroupName.Length > 0)
         {
@@ -123,6 +131,14 @@ internal static class MemberHealth
             && !followsFormerPrimary
             && !ReplicationPath.IsInterrupted(topology, member);
     }
+
+    internal static HealthReason AgentIsDown(string names) =>
+        new(
+            HealthCode.AgentProblem,
+            HealthState.Degraded,
+            $"The agent of {names} is down, so Ham4Db cannot see that server. Its replication still works.",
+            ShowAgents
+        );
 
     private static string NotRejoined(string names) => $"The former primary {names} has not rejoined the cluster.";
 

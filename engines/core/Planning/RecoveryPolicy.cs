@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Ham4Db.Core.Model;
 
 namespace Ham4Db.Core.Planning;
@@ -40,6 +41,10 @@ public sealed record RecoveryPolicy
 
     /// <summary>Instances that PromotionIgnoreHostnameFilters excludes.</summary>
     public IReadOnlySet<InstanceKey> IgnoredForPromotion { get; init; } = new HashSet<InstanceKey>();
+
+    /// <summary>Members to which a router could not send writes.</summary>
+    [JsonIgnore]
+public IReadOnlyCollection<InstanceKey> Unroutable { get; init; } = [];
 
     /// <summary>Standbys that were found with the log of a returned primary over their own, before they were cut off from it.</summary>
     public IReadOnlySet<InstanceKey> Overwritten { get; init; } = new HashSet<InstanceKey>();

@@ -50,7 +50,7 @@ internal sealed class AgentReportRules(AllowList allowed, Ham4DbOptions options)
         CheckText("agentVersion", report.Version);
         CheckRange("intervalSeconds", report.IntervalSeconds, MinInterval, MaxInterval);
         CheckRange("selfFencingSeconds", report.SelfFencingSeconds, 0, MaxSelfFencing);
-        if (report.LeaseWitnesses?.Length > MaxWitnesses)
+        if (report.LeaseWitnesses?.Length > MaxWitnesses || report.UnreachedWitnesses.Length > MaxWitnesses)
         {
             throw Invalid($"'lease.witnesses' is too long; allowed: at most {MaxWitnesses} characters in all.");
         }

@@ -6,7 +6,7 @@ using Ham4Db.Functions.State.Agents;
 namespace Ham4Db.Functions.Agents;
 
 /// <summary>What is not as it should be with an agent that is accepted all the same: one that is turned away might stop its primary.</summary>
-internal sealed class AgentWarnings(EngineRegistry engines, Ham4DbOptions options)
+internal sealed class AgentWarnings(EngineRegistry engines, MisdirectedAgents misdirected, Ham4DbOptions options)
 {
     /// <summary>The warning about an agent that has fenced its server.</summary>
     public const string Suspended =
@@ -27,6 +27,11 @@ internal sealed class AgentWarnings(EngineRegistry engines, Ham4DbOptions option
         {
             warnings.Add(unsafeFencing);
         }
+        if (misdirected.Find(record.Report.Id) is { } wrongServer)
+        {
+            warnings.Add(wrongServer);
+        }
+
         if (record.Report.IsSuspended)
         {
             warnings.Add(Suspended);
@@ -62,7 +67,7 @@ internal sealed class AgentWarnings(EngineRegistry engines, Ham4DbOptions option
         record.Instance is { } key
         && engines.Has(key.Engine)
         && !HostFilters.Matches(options.DiscoveryIgnoreHostnameFilters, key.Host, key.Port)
-            ? $"The agent of {key} matches no monitored server, so self-fencing is off. Set its AdvertisedAddress and Database:Port to the address in the topology."
+            ? $"The agent of {key} matches no monitored server, so self-fencing is off. For a new server, run 'ham4db replica add' or 'ham4db discover'. Otherwise set its AdvertisedAddress and Database:Port to the address in the topology."
             : null;
 
     /// <summary>The one inequality that keeps two primaries apart where the old one is cut off; null where it holds, or where the agent does not fence itself.</summary>

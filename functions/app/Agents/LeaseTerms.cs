@@ -19,7 +19,8 @@ internal sealed record LeaseTerms(LeaseVerdict Verdict, IReadOnlyList<LeaseRepli
 /// <param name="Name">The replica.</param>
 /// <param name="Agent">The host and HTTP port of its agent.</param>
 /// <param name="Counts">The promotion gate counts it, and its agent sends heartbeats.</param>
-internal sealed record LeaseReplica(string Name, string Agent, bool Counts);
+/// <param name="ConfirmedMillisecondsAgo">When this manager last saw it connected to the primary; null if it has not looked.</param>
+internal sealed record LeaseReplica(string Name, string Agent, bool Counts, double? ConfirmedMillisecondsAgo = null);
 
 /// <summary>A manager's decision about a write lease.</summary>
 internal enum LeaseVerdict

@@ -152,6 +152,7 @@ public static class ApiRegistration
             .AddEndpoints<RebuildEndpoints>()
             .AddEndpoints<SeedEndpoints>()
             .AddEndpoints<MeasurementEndpoints>()
+            .AddEndpoints<ManagerEndpoints>()
             .AddEndpoints<WorkEndpoints>();
 
     private static IServiceCollection AddRoutes<T>(this IServiceCollection services)

@@ -1,3 +1,5 @@
+using Grpc.Core;
+
 namespace Ham4Db.Functions.Common;
 
 /// <summary>Waits for the end of orchestrations.</summary>
@@ -26,7 +28,10 @@ public static class DurableWait
     )
     {
         using var told = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var end = client.WaitForInstanceCompletionAsync(instanceId, getInputsAndOutputs: true, told.Token);
+        var end = CancelableAsync(
+            client.WaitForInstanceCompletionAsync(instanceId, getInputsAndOutputs: true, told.Token),
+            told.Token
+        );
         try
         {
             for (var pause = FirstPause; ; pause = pause * Growth < LongestPause ? pause * Growth : LongestPause)
@@ -37,10 +42,7 @@ public static class DurableWait
                     return await end;
                 }
                 cancellationToken.ThrowIfCancellationRequested();
-                if (
-                    await client.GetInstanceAsync(instanceId, getInputsAndOutputs: true, cancellationToken) is
-                    { IsCompleted: true } ended
-                )
+                if (await ReadAsync(client, instanceId, cancellationToken) is { IsCompleted: true } ended)
                 {
                     return ended;
                 }
@@ -53,6 +55,30 @@ public static class DurableWait
             await ((Task)end).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
             );
+        }
+    }
+
+    /// <summary>The state of an orchestration with its input and output; null if there is none.</summary>
+    public static Task<OrchestrationMetadata?> ReadAsync(
+        DurableTaskClient client,
+        string instanceId,
+        CancellationToken cancellationToken
+    ) =>
+        CancelableAsync(
+            client.GetInstanceAsync(instanceId, getInputsAndOutputs: true, cancellationToken),
+            cancellationToken
+        );
+
+    // The gRPC client of the Functions host reports a canceled call as a status, where the embedded one throws.
+    internal static async Task<T> CancelableAsync<T>(Task<T> call, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await call;
+        }
+        catch (RpcException exception) when (cancellationToken.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(exception.Message, exception, cancellationToken);
         }
     }
 }

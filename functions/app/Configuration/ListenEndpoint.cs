@@ -7,6 +7,9 @@ namespace Ham4Db.Functions.Configuration;
 /// <param name="Port">TCP port; 0 lets the system choose one.</param>
 public readonly record struct ListenEndpoint(string Host, int Port)
 {
+    /// <summary>It listens on all interfaces, so its host names no machine.</summary>
+    public bool IsEverywhere => Host is "*" or "0.0.0.0" or "[::]";
+
     /// <summary>Address for Kestrel.</summary>
     public string Url => $"http://{Host}:{Port}";
 

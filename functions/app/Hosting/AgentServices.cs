@@ -14,6 +14,8 @@ internal static class AgentServices
             .AddSingleton<IAgentDirectory>(provider => provider.GetRequiredService<AgentDirectory>())
             .AddSingleton<AgentWatch>()
             .AddSingleton<WriteLeases>()
+            .AddSingleton<WitnessRelay>()
+            .AddSingleton<MisdirectedAgents>()
             .AddSingleton<AgentTestimony>()
             .AddSingleton<RebuildAgents>()
             .AddSingleton<DataOwnership>()

@@ -156,6 +156,7 @@ public static class ServiceRegistration
         services.AddSingleton<OutboundDelivery>();
         services.TryAddSingleton(new ThisManager(isOneOfSeveral: false));
         services.AddSingleton<ManagerHeartbeats>();
+        services.AddSingleton<OwnCertificates>();
         services.AddSingleton<PrimarySuspicions>();
         services.AddSingleton<Leadership>();
         services.TryAddSingleton<PortCheck>();

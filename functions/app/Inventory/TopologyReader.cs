@@ -259,12 +259,20 @@ public sealed class TopologyReader(
     }
 
     // A demoted primary replicates from nobody: what only it has was found when it was to rejoin.
-    private static string? Errant(ClusterTopology topology, ClusterMember member, ClusterState state) =>
-        member.IsDemoted
-        && !member.Snapshot.IsReplica
-        && state.Demoted.First(d => d.Matches(member.Snapshot)) is { IsInvalidated: true } demoted
-            ? demoted.ErrantGtidSet
-            : ErrantTransactions.Find(topology, member.Key);
+    private static string? Errant(ClusterTopology topology, ClusterMember member, ClusterState state)
+    {
+        var demoted =
+            member.IsDemoted && !member.Snapshot.IsReplica
+                ? state.Demoted.First(d => d.Matches(member.Snapshot))
+                : null;
+        if (demoted is not { IsInvalidated: true })
+        {
+            return ErrantTransactions.Find(topology, member.Key);
+        }
+
+        // A server that has diverged has something of its own, even if nobody could list it.
+        return demoted.ErrantGtidSet is "" ? null : demoted.ErrantGtidSet;
+    }
 
     private static ClusterMember Decide(
         ClusterMember member,

@@ -12,6 +12,7 @@ public sealed class ManagerHeartbeats(
     FleetStore store,
     ThisManager self,
     PrimarySuspicions suspicions,
+    OwnCertificates certificates,
     TimeProvider time,
     ILogger<ManagerHeartbeats> logger
 )
@@ -22,6 +23,8 @@ public sealed class ManagerHeartbeats(
     private static readonly TimeSpan BeatEvery = TimeSpan.FromMilliseconds(900);
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MissingAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ForgetMissingAfter = TimeSpan.FromDays(7);
     private static readonly TimeSpan LongestStep = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan OutOfReachFor = TimeSpan.FromMinutes(10);
 
@@ -55,6 +58,25 @@ public sealed class ManagerHeartbeats(
                 [
                     .. _seen
                         .Values.Where(seen => seen.Record is not null && IsLiving(seen))
+                        .Select(seen => seen.Record!)
+                        .OrderBy(record => record.Name, StringComparer.Ordinal),
+                ];
+            }
+        }
+    }
+
+    /// <summary>The managers that have fallen silent without stopping, and that no other one has replaced.</summary>
+    public IReadOnlyList<ManagerRecord> Missing
+    {
+        get
+        {
+            lock (_lock)
+            {
+                var isKnown = IsInTouch && store.DetachedSince is null;
+                return
+                [
+                    .. _seen
+                        .Values.Where(seen => isKnown && IsSilentFor(seen, MissingAfter) && !IsReplaced(seen.Record!))
                         .Select(seen => seen.Record!)
                         .OrderBy(record => record.Name, StringComparer.Ordinal),
                 ];
@@ -194,7 +216,8 @@ public sealed class ManagerHeartbeats(
         }
     }
 
-    private ManagerRecord Describe()
+    /// <summary>This manager's next sign of life.</summary>
+    internal ManagerRecord Describe()
     {
         lock (_lock)
         {
@@ -205,6 +228,8 @@ public sealed class ManagerHeartbeats(
             return new ManagerRecord(Name, self.Address, ++_beat, time.GetUtcNow())
             {
                 StartedAt = _started,
+                Running = Math.Max(1, Living.Count),
+                ExpiringCertificates = certificates.FindExpiring(),
                 Version = typeof(ManagerHeartbeats).Assembly.GetName().Version?.ToString(3) ?? "",
                 OutOfReach = [.. _outOfReach.Keys.Order()],
             };
@@ -258,9 +283,27 @@ public sealed class ManagerHeartbeats(
     {
         lock (_lock)
         {
-            return _seen.TryGetValue(name, out var seen) && time.GetElapsedTime(seen.Since) > ForgetAfter;
+            return _seen.TryGetValue(name, out var seen) && IsSilentFor(seen, RetentionOf(seen.Record));
         }
     }
+
+    // A replaced manager goes early, or it would be missing again whenever another one restarts.
+    private TimeSpan RetentionOf(ManagerRecord? manager) =>
+        manager switch
+        {
+            null or { Running: 0 } or { Address: "" } => ForgetAfter,
+            _ when IsReplaced(manager) => MissingAfter,
+            _ => ForgetMissingAfter,
+        };
+
+    // A manager gets a new name at each start, and in a container a new address too.
+    private bool IsReplaced(ManagerRecord manager) =>
+        manager.Address.Length == 0
+        || Living.Count >= manager.Running
+        || Living.Any(other => other.Address == manager.Address);
+
+    private bool IsSilentFor(Seen seen, TimeSpan silence) =>
+        seen.Record is not null && time.GetElapsedTime(seen.Since) > silence;
 
     /// <param name="Record">What it last wrote; null for one that is not in the store.</param>
     /// <param name="Since">Timestamp at which that was first seen.</param>

@@ -44,6 +44,7 @@ public static class ClusterScope
             .AddScoped<DiskWatch>()
             .AddScoped<SetupWatch>()
             .AddSingleton<SetupInspection>()
+            .AddSingleton<OwnParts>()
             .AddSingleton<AccessChecks>()
             .AddScoped<PseudoGtidInjector>()
             .AddScoped<StartThrottle>();

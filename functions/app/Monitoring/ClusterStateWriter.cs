@@ -3,6 +3,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
@@ -16,6 +17,7 @@ public sealed class ClusterStateWriter(
     PeriodicAccessCheck access,
     DiskWatch disks,
     SetupWatch setups,
+    OwnParts parts,
     FleetStore store,
     ManagerHeartbeats managers,
     Ham4DbOptions options,
@@ -37,6 +39,7 @@ public sealed class ClusterStateWriter(
     {
         var primary = topology.Primary;
         var names = ClusterNames.Of(options, topology, _written?.Name);
+        var unroutable = await RouterFindings.FindUnroutableAsync(store, options, topology, cancellationToken);
         return new ClusterRecord
         {
             ClusterId = cluster.Id,
@@ -46,13 +49,15 @@ public sealed class ClusterStateWriter(
             Primary = primary?.Key,
             Durability = topology.Durability,
             Outlook = primary is { IsLastCheckValid: true }
-                ? await forecast.MakeAsync(topology, primary, names, cluster.State, cancellationToken)
+                ? await forecast.MakeAsync(topology, primary, names, cluster.State, unroutable, cancellationToken)
                 : null,
+            Unroutable = unroutable,
             Findings = findings,
             FailedChecks =
             [
                 .. access.FailuresOf(topology),
                 .. disks.FindingsOf(topology),
+                .. parts.Check(topology),
                 .. await RouterFindings.ReadAsync(store, options, cluster.Id, cancellationToken),
             ],
             Setups = setups.SetupsOf(topology),

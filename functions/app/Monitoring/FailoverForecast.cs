@@ -30,16 +30,18 @@ public sealed class FailoverForecast(
     /// <param name="primary">Its primary, which is well.</param>
     /// <param name="names">The cluster's names.</param>
     /// <param name="state">Decisions about it.</param>
+    /// <param name="unroutable">The members to which a router could not send writes.</param>
     /// <param name="cancellationToken">Gives up.</param>
     public async Task<FailoverOutlook> MakeAsync(
         ClusterTopology topology,
         ClusterMember primary,
         ClusterNames names,
         ClusterState state,
+        IReadOnlyList<InstanceKey> unroutable,
         CancellationToken cancellationToken
     )
     {
-        var plan = Plan(topology, primary.Key);
+        var plan = Plan(topology, primary.Key, unroutable);
         var refusal = WhyNotByItself(primary, names, state, await globalSwitch.ReadAsync(cancellationToken));
         var gate = PromotionGate.Forecast(
             topology,
@@ -59,7 +61,7 @@ public sealed class FailoverForecast(
     private static bool HasBarrier(ClusterTopology topology, InstanceKey? candidate) =>
         candidate is { } key && topology.Members.GetValueOrDefault(key) is { Snapshot.WriteBarrier.Length: > 0 };
 
-    private RecoveryPlan Plan(ClusterTopology topology, InstanceKey primary)
+    private RecoveryPlan Plan(ClusterTopology topology, InstanceKey primary, IReadOnlyList<InstanceKey> unroutable)
     {
         if (
             topology.Members.Count >= LargeCluster
@@ -71,7 +73,8 @@ public sealed class FailoverForecast(
             return last.Plan;
         }
         var started = time.GetTimestamp();
-        var plan = RecoveryPlanner.PlanDeadPrimary(topology, primary, Policies.ForRecovery(options, topology));
+        var policy = Policies.ForRecovery(options, topology) with { Unroutable = unroutable };
+        var plan = RecoveryPlanner.PlanDeadPrimary(topology, primary, policy);
         _planned = (primary, plan, time.GetTimestamp(), time.GetElapsedTime(started));
         return plan;
     }

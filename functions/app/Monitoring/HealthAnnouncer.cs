@@ -33,6 +33,11 @@ public sealed class HealthAnnouncer(
             return;
         }
 
+        if (record.Findings.Any(cluster.RestsOnOneTimeout))
+        {
+            return;
+        }
+
         var now = time.GetUtcNow();
         var view = new ClusterView(record, topology, state, new Heartbeat(now, "", 0), options, now);
         var health = StoredHealth.Of(view, await globalSwitch.ReadAsync(cancellationToken));

@@ -66,10 +66,13 @@ internal sealed class ClusterView(
     public Freshness FreshnessOf(ClusterMember member) =>
         Freshness.Of(member, heartbeat, options.InstancePollSeconds, now);
 
+    /// <summary>The age beyond which what is known of a member is overdue.</summary>
+    public int MaxAgeSecondsOf(ClusterMember member) =>
+        Freshness.AllowedSeconds(member, heartbeat, periods: 2, options.InstancePollSeconds) + RoundSeconds;
+
     private bool IsOverdue(KnownInstance instance)
     {
         var checkedAt = instance.Freshness.CheckedAt;
-        var allowed = Freshness.AllowedSeconds(instance.Member, heartbeat, periods: 2, options.InstancePollSeconds);
-        return checkedAt < DetachedSince || (now - checkedAt).TotalSeconds > allowed + RoundSeconds;
+        return checkedAt < DetachedSince || (now - checkedAt).TotalSeconds > MaxAgeSecondsOf(instance.Member);
     }
 }

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Protection;
 using Ham4Db.Core.Reconciliation;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
@@ -35,6 +36,15 @@ internal static class StoredHealth
                 Candidate = view.Record.Outlook?.Candidate,
                 Blockers = view.Record.Outlook?.Blockers ?? [],
                 Hold = HoldOf(view, global),
+                Refusal =
+                    view.State.Block is { } block
+                    && block.Instance == view.Topology.Primary?.Key
+                    && !(block.Until < view.Now)
+                        ? block.Reason
+                        : null,
+                Tolerance = view.Topology.Primary is { IsLastCheckValid: false }
+                    ? Policies.ForGate(view.Options, view.Topology, isWithoutStore: false).Tolerance
+                    : null,
                 FailoverBlocksCommits = view.Record.Outlook?.BlocksCommits == true,
                 Differences = Differences.Find(view.Topology, view.Rules.Recovery),
                 FailedRejoins =

@@ -280,7 +280,11 @@ public sealed class RebuildPlanning(
                 {
                     Donor = donor.Key,
                     NeedsConfirmation = host.Data.HoldsData,
-                    Steps = StepsOf(key, donor, topology.Members.ContainsKey(key)),
+                    Steps =
+                    [
+                        .. StepsOf(key, donor, topology.Members.ContainsKey(key)),
+                        .. await NameOwnDataAsync(key, host, donor.Key, cancellationToken),
+                    ],
                     Refusals =
                     [
                         .. WhyNotCopy(key, host, donor, bytes),
@@ -295,6 +299,29 @@ public sealed class RebuildPlanning(
             }
         }
         return manual with { Refusals = objections };
+    }
+
+    private async Task<IEnumerable<string>> NameOwnDataAsync(
+        InstanceKey key,
+        Instance host,
+        InstanceKey donor,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var copied = host.Data.Contents.Count == 0 ? null : await agents.InspectAsync(donor, cancellationToken);
+            var own = copied is null ? [] : host.Data.Contents.Except(copied.Data.Contents).ToList();
+            var names = Ham4Db.Agents.AgentFailures.Clean(string.Join(", ", own));
+            return own.Count == 0
+                ? []
+                : [$"Keep the old data, because the donor lacks these entries of {key}: {names}."];
+        }
+        catch (InstanceUnreachableException)
+        {
+            // The clone plugin needs no agent on the donor. The target's agent compares the two directories anyway.
+            return [];
+        }
     }
 
     // The server keeps its settings. Its agent reports them, because the manager's account arrives only with the copy.

@@ -13,7 +13,10 @@ internal interface IRouterSession : IAsyncDisposable
     bool Lacks(InstanceKey server);
 
     /// <summary>Why this server would get no writes although the router lists it; null if no reason is known.</summary>
-    string? FindFault(InstanceKey server) => null;
+    string? FindFault(InstanceKey server);
+
+    /// <summary>Examines the router's own configuration.</summary>
+    Task<RouterSetup> InspectAsync(CancellationToken cancellationToken);
 
     /// <summary>Makes new work wait, and returns when open transactions have ended. Cancellation leaves the hold in place.</summary>
     Task HoldAsync(CancellationToken cancellationToken);

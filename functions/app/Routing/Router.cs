@@ -40,12 +40,12 @@ internal sealed record Router(
             Speaks = engine => engine != DatabaseEngine.MySql,
         };
 
-    public static Router Of(ProxySqlAdmin admin) =>
+    public static Router Of(ProxySqlAdmin admin, int listedNodes) =>
         new(
             $"ProxySQL {admin.Address}",
             $"{admin.WriterHostgroup},{admin.ReaderHostgroup}",
             admin.Clusters,
-            (_, stop) => ProxySqlSession.OpenAsync(admin, stop)
+            (members, stop) => ProxySqlSession.OpenAsync(admin, listedNodes, members, stop)
         )
         {
             Speaks = engine => engine == DatabaseEngine.MySql,

@@ -5,4 +5,7 @@ internal sealed class RouterException(string message) : Exception(message)
 {
     /// <summary>The router has rejected a command, and would probably reject a new primary too.</summary>
     public bool IsRejection { get; init; }
+
+    /// <summary>The router sends writes nowhere now.</summary>
+    public bool LeavesNoWriter { get; init; }
 }

@@ -18,10 +18,8 @@ internal static class RouterFindings
         CancellationToken cancellationToken
     )
     {
-        var route = Router.AreConfigured(options)
-            ? await store.Routes.FindAsync(plan.ClusterId, cancellationToken)
-            : null;
-        return (route?.Routers ?? [])
+        var routers = await ReadRoutersAsync(store, options, plan.ClusterId, cancellationToken);
+        return routers
             .Where(router => router.Problem.Length > 0)
             .Select(router => new CheckLine(
                 CheckTopic.Router,
@@ -43,10 +41,53 @@ internal static class RouterFindings
         var isRouted = Router.AreConfigured(options);
         var isPublished = KeyValueTargets.AreConfiguredIn(options);
         var route = isRouted || isPublished ? await store.Routes.FindAsync(clusterId, cancellationToken) : null;
-        var routers = isRouted ? route?.Routers.Select(router => router.Problem) : null;
-        return (routers ?? [])
-            .Append(isPublished ? route?.KeyProblem ?? "" : "")
-            .Where(problem => problem.Length > 0)
-            .Select(problem => new CheckLine(CheckTopic.Router, CheckStatus.Fail, problem));
+        var routers = isRouted ? route?.Routers ?? [] : [];
+        return routers
+            .Select(router => new CheckLine(
+                CheckTopic.Router,
+                CheckStatus.Fail,
+                router.Problem,
+                Instance: router.HasNoWriter ? route!.Primary : null
+            ))
+            .Append(new(CheckTopic.Router, CheckStatus.Fail, isPublished ? route?.KeyProblem ?? "" : ""))
+            .Where(line => line.Description.Length > 0);
+    }
+
+    /// <summary>What works now, and could do harm in a change of primary.</summary>
+    public static async Task<IEnumerable<CheckLine>> ReadWarningsAsync(
+        FleetStore store,
+        Ham4DbOptions options,
+        string clusterId,
+        CancellationToken cancellationToken
+    )
+    {
+        var routers = await ReadRoutersAsync(store, options, clusterId, cancellationToken);
+        return routers
+            .Where(router => router.Warning.Length > 0)
+            .Select(router => new CheckLine(CheckTopic.Router, CheckStatus.Warn, router.Warning));
+    }
+
+    /// <summary>The members that a router's configuration lacks or makes unusable.</summary>
+    public static async Task<IReadOnlyList<InstanceKey>> FindUnroutableAsync(
+        FleetStore store,
+        Ham4DbOptions options,
+        ClusterTopology topology,
+        CancellationToken cancellationToken
+    )
+    {
+        var routers = await ReadRoutersAsync(store, options, topology.ClusterId, cancellationToken);
+        var missing = routers.SelectMany(router => router.Missing.Split(' ')).ToHashSet(StringComparer.Ordinal);
+        return [.. topology.Members.Keys.Where(key => missing.Contains($"{key}")).Order()];
+    }
+
+    private static async Task<IReadOnlyList<RouterStatus>> ReadRoutersAsync(
+        FleetStore store,
+        Ham4DbOptions options,
+        string clusterId,
+        CancellationToken cancellationToken
+    )
+    {
+        var route = Router.AreConfigured(options) ? await store.Routes.FindAsync(clusterId, cancellationToken) : null;
+        return route?.Routers ?? [];
     }
 }

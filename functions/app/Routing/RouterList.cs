@@ -9,6 +9,11 @@ public class RouterList(Ham4DbOptions options)
         [
             .. options.HAProxyAdmins.Select(Router.Of),
             .. options.PgBouncerAdmins.Select(Router.Of),
-            .. options.ProxySQLAdmins.Select(Router.Of),
+            .. options.ProxySQLAdmins.Select(admin => Router.Of(admin, CountNodes(admin))),
         ];
+
+    private int CountNodes(ProxySqlAdmin admin) =>
+        options.ProxySQLAdmins.Count(other =>
+            other.WriterHostgroup == admin.WriterHostgroup && other.Clusters.SequenceEqual(admin.Clusters)
+        );
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Ham4Db.Functions.Configuration;
 
@@ -9,6 +10,8 @@ namespace Ham4Db.Functions.Routing;
 /// <summary>Connects to a router's administrative interface.</summary>
 internal static class RouterSocket
 {
+    private static readonly TimeSpan ResolveTimeout = TimeSpan.FromMilliseconds(500);
+
     /// <param name="admin">The interface.</param>
     /// <param name="requestTls">What the protocol exchanges before a TLS handshake; null for nothing.</param>
     /// <param name="cancellationToken">Gives up.</param>
@@ -41,13 +44,47 @@ internal static class RouterSocket
             }
 
             var secure = new SslStream(stream);
-            await secure.AuthenticateAsClientAsync(TlsOptions(admin, address.Host), cancellationToken);
+            await SecureAsync(secure, TlsOptions(admin, address.Host), cancellationToken);
             return secure;
         }
         catch
         {
             socket.Dispose();
             throw;
+        }
+    }
+
+    /// <summary>The addresses of a host; none if it cannot be resolved quickly.</summary>
+    public static async Task<string[]> ResolveAsync(string host, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var addresses = await Dns.GetHostAddressesAsync(host, cancellationToken)
+                .WaitAsync(ResolveTimeout, cancellationToken);
+            return [.. addresses.Select(address => address.ToString())];
+        }
+        catch (Exception exception) when (exception is SocketException or TimeoutException or ArgumentException)
+        {
+            return [];
+        }
+    }
+
+    private static async Task SecureAsync(
+        SslStream stream,
+        SslClientAuthenticationOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await stream.AuthenticateAsClientAsync(options, cancellationToken);
+        }
+        catch (AuthenticationException exception)
+        {
+            throw new IOException(
+                $"TLS failed; check that this port speaks TLS, and that CAFile holds its CA: {exception.Message}",
+                exception
+            );
         }
     }
 

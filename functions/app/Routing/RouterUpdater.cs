@@ -182,14 +182,18 @@ public sealed class RouterUpdater(
                 }
             }
 
+            var setup = await session.InspectAsync(deadline.Token);
+            var problem =
+                !isBehind && session.IsPaused
+                    ? "it is paused, and applications wait until you resume it"
+                    : FindGap(router, session, view, route.Primary) ?? setup.Problem;
             _confirmed[router.Id] = (wanted, time.GetTimestamp());
             return status with
             {
                 Revision = route.Revision,
-                Problem =
-                    !isBehind && session.IsPaused
-                        ? $"{router.Name}: it is paused, and applications wait until you resume it."
-                        : FindGap(router, session, view, route.Primary),
+                Problem = problem is null ? "" : $"{router.Name}: {problem}.",
+                Warning = setup.Warnings.Count == 0 ? "" : $"{router.Name}: {string.Join("; ", setup.Warnings)}.",
+                HasNoWriter = session.FindFault(route.Primary) is not null,
                 Missing = string.Join(
                     ' ',
                     target.Readers.Keys.Where(key => session.Lacks(key) || session.FindFault(key) is not null).Order()
@@ -205,6 +209,7 @@ public sealed class RouterUpdater(
             {
                 Problem = Describe(router, exception),
                 HasFailed = true,
+                HasNoWriter = exception is RouterException { LeavesNoWriter: true },
                 RejectsManager = exception is RouterException refusal && (!isOpen || refusal.IsRejection),
             };
         }
@@ -275,7 +280,7 @@ public sealed class RouterUpdater(
             : $"it was left {where}, because {primary} is not known to accept writes";
     }
 
-    private static string FindGap(Router router, IRouterSession session, ClusterView view, InstanceKey primary)
+    private static string? FindGap(Router router, IRouterSession session, ClusterView view, InstanceKey primary)
     {
         var candidates = view
             .Topology.Members.Values.Where(member =>
@@ -287,13 +292,13 @@ public sealed class RouterUpdater(
         var faults = candidates.Prepend(primary).Distinct().Select(session.FindFault).OfType<string>().ToList();
         if (faults.Count > 0)
         {
-            return $"{router.Name}: {string.Join(", ", faults)}.";
+            return string.Join(", ", faults);
         }
 
         var missing = candidates.FindAll(session.Lacks);
         return missing.Count == 0
-            ? ""
-            : $"{router.Name}: {router.Part} has no server for {string.Join(", ", missing)}, which could be promoted.";
+            ? null
+            : $"{router.Part} has no server for {string.Join(", ", missing)}, which could be promoted";
     }
 
     private RouteTarget TargetOf(ClusterView view, InstanceKey primary)

@@ -269,7 +269,7 @@ internal sealed class OperationRunner(FleetStore store, Audit audit, RequestLimi
         CancellationToken cancellationToken
     )
     {
-        var found = await client.GetInstanceAsync(InstanceOf(accepted), getInputsAndOutputs: true, cancellationToken);
+        var found = await DurableWait.ReadAsync(client, InstanceOf(accepted), cancellationToken);
         var uid = accepted.Order is not null
             ? found?.ReadInputAs<OperationOrder>()?.Uid
             : found?.ReadInputAs<RecoveryRequest>()?.Uid;

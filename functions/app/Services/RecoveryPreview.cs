@@ -42,7 +42,7 @@ internal static class RecoveryPreview
         var members = view.Topology.Members.Values.Select(m => m == member ? m with { IsLastCheckValid = false } : m);
         var topology = new ClusterTopology(view.Topology.ClusterId, members, view.Topology.Alias);
         // Who is ignored and what may be lost do not depend on who answers.
-        var policy = view.Rules.Recovery with { IsForced = isForced };
+        var policy = view.Rules.Recovery with { IsForced = isForced, Unroutable = view.Record.Unroutable };
         var isInGroup = member.Snapshot.GroupName.Length > 0 && topology.ReplicasOf(failed).Count > 0;
         return isInGroup ? RecoveryPlanner.PlanDeadGroupMember(topology, failed, policy, candidate)
             : isPrimary ? RecoveryPlanner.PlanDeadPrimary(topology, failed, policy, candidate)
@@ -56,7 +56,8 @@ internal static class RecoveryPreview
     public static RecoveryPlan TakesOver(ClusterView view, InstanceKey? designated)
     {
         EnsureMember(view, designated);
-        return RecoveryPlanner.PlanTakeover(view.Topology, view.Rules.Recovery, designated, choose: true);
+        var policy = view.Rules.Recovery with { Unroutable = view.Record.Unroutable };
+        return RecoveryPlanner.PlanTakeover(view.Topology, policy, designated, choose: true);
     }
 
     /// <summary>Throws if an instance is named that is not one of the cluster.</summary>

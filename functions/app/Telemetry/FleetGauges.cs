@@ -1,4 +1,6 @@
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Instrumentation;
+using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Store;
 
@@ -23,9 +25,19 @@ internal sealed class FleetGauges : IDisposable
     private readonly DualExportGauge _waiting;
     private readonly DualExportGauge _waitingFor;
     private readonly HealthGauges _health;
+    private readonly PartGauges _parts;
 
-    public FleetGauges(FleetReader reader, FleetStore store, WorkQueues queues, ServiceMetrics metrics)
+    public FleetGauges(
+        FleetReader reader,
+        FleetStore store,
+        WorkQueues queues,
+        AgentDirectory agents,
+        ManagerHeartbeats managers,
+        ServiceMetrics metrics,
+        TimeProvider time
+    )
     {
+        _parts = new PartGauges(agents, managers, metrics, time);
         (_reader, _store, _queues) = (reader, store, queues);
         _health = new HealthGauges(metrics);
         _clusters = metrics.Gauge("ham4db_clusters", "Clusters.");
@@ -112,11 +124,12 @@ internal sealed class FleetGauges : IDisposable
         _instances.Count(members, member => [ServiceMetrics.Word(member.IsLastCheckValid)]);
         _findings.Count(views.SelectMany(view => view.Findings), finding => [$"{finding.Code}"]);
         _recoveries.Count(recoveries, recovery => [$"{recovery.Kind}", $"{recovery.Status}"]);
-        _unacknowledged.Set(recoveries.Count(recovery => recovery is { EndedAt: not null, Acknowledgement: null }));
+        _unacknowledged.Set(recoveries.Count(recovery => recovery.AwaitsAcknowledgment()));
         _blocks.Set(views.Count(view => view.State.Block is not null));
         var global = await _store.GlobalSwitch.GetAsync(cancellationToken);
         _disabled.Set(global.AreRecoveriesDisabled ? 1 : 0);
         _health.Update(views, global);
+        await _parts.UpdateAsync(cancellationToken);
         var queued = await _store
             .Deliveries.ListQueuedAsync(cancellationToken)
             .Select(d => (d.Endpoint, Status: "queued"))

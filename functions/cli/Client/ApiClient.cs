@@ -124,6 +124,10 @@ internal sealed class ApiClient : IDisposable
         return answer.WasNotBegun ? throw new CliException(ExitCodes.Refused, string.Join(' ', answer.Errors)) : answer;
     }
 
+    /// <summary>Deletes a resource.</summary>
+    public Task DeleteAsync(string path, CancellationToken cancellationToken) =>
+        SendAsync(() => _http.DeleteAsync(path, cancellationToken), cancellationToken);
+
     /// <summary>Asks for something as a type.</summary>
     public async Task<T> ReadAsync<T>(string path, CancellationToken cancellationToken) =>
         (await GetAsync(path, cancellationToken)).Read<T>();
@@ -141,9 +145,14 @@ internal sealed class ApiClient : IDisposable
         }
         catch (HttpRequestException exception)
         {
+            var advice = exception.HttpRequestError
+                is HttpRequestError.SecureConnectionError
+                    or HttpRequestError.ResponseEnded
+                ? "Check whether the manager uses http or https, and that this host trusts its CA, for example through SSL_CERT_FILE."
+                : "Start the manager with 'ham4db up', or set its address with --api or HAM4DB_API.";
             throw new CliException(
                 ExitCodes.Unreachable,
-                $"Cannot connect to {Address}: {Reason(exception)}. Start the manager with 'ham4db up', or set its address with --api or HAM4DB_API.",
+                $"Cannot connect to {Address}: {Reason(exception)}. {advice}",
                 exception
             );
         }
@@ -151,6 +160,11 @@ internal sealed class ApiClient : IDisposable
 
     private JsonElement Parse(string text, HttpResponseMessage response)
     {
+        if (response.StatusCode == HttpStatusCode.NoContent)
+        {
+            return JsonElement.Parse("{}");
+        }
+
         try
         {
             using var document = JsonDocument.Parse(text);

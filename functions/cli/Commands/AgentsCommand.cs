@@ -14,7 +14,10 @@ internal static class AgentsCommand
             "agents",
             "Show each agent's server, state, self-fencing and warnings.",
             environment,
-            [cluster],
+            [
+                cluster,
+                ForgetPartCommand.Create("agent", "Its address and port, as 'ham4db agents' shows them.", environment),
+            ],
             async (run, cancellationToken) =>
             {
                 var query = run.Parsed.GetValue(cluster) is { } hint ? "?cluster=" + Uri.EscapeDataString(hint) : "";

@@ -59,6 +59,7 @@ internal sealed class AppHost : IAsyncDisposable
             );
         }
         WritableFolder.Ensure(options.DataFolder);
+        EnsureNotEmptied(options);
         var builder = FunctionsApplication.CreateBuilder([]);
         builder.ConfigureFunctionsWebApplication();
         builder.AddFunctions(typeof(Prober).Assembly);
@@ -150,6 +151,20 @@ internal sealed class AppHost : IAsyncDisposable
         }
     }
 
+    // SQLite takes an empty file for a new database. That would enable disabled recoveries and drop all downtimes.
+    private static void EnsureNotEmptied(Ham4DbOptions options)
+    {
+        var store = new FileInfo(Path.Combine(options.DataFolder, "fleet.db"));
+        var wasUsed = new FileInfo(Path.Combine(options.DataFolder, "runtime.db")) is { Exists: true, Length: > 0 };
+        if (options.Storage == "sqlite" && store is { Exists: true, Length: 0 } && wasUsed)
+        {
+            throw new CliException(
+                ExitCodes.DataFolder,
+                $"{store.FullName} is empty, although a manager has used this directory. Restore the file from a backup, or delete it to start without the stored decisions."
+            );
+        }
+    }
+
     private static async ValueTask DisposeAsync(IHost host)
     {
         if (host is IAsyncDisposable disposable)
@@ -183,7 +198,7 @@ internal sealed class AppHost : IAsyncDisposable
         {
             return advertised.ToString().TrimEnd('/');
         }
-        return (endpoint.Host is "*" ? new UriBuilder(address) { Host = Environment.MachineName }.Uri : address)
+        return (endpoint.IsEverywhere ? new UriBuilder(address) { Host = Environment.MachineName }.Uri : address)
             .ToString()
             .TrimEnd('/');
     }

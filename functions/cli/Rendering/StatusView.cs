@@ -117,7 +117,7 @@ internal static class StatusView
     }
 
     // An alias can come from a managed server, and the suggested command is pasted into a shell.
-    private static string NameInCommands(ClusterModel cluster, IReadOnlyList<ClusterModel> clusters)
+    public static string NameInCommands(ClusterModel cluster, IReadOnlyList<ClusterModel> clusters)
     {
         var alias = cluster.Alias;
         var isPlain = alias is [not '-', ..] && alias.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.');

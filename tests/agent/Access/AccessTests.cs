@@ -278,6 +278,38 @@ public sealed class AccessTests : IDisposable
         Assert.Empty(_programs.Changes);
     }
 
+    [Fact]
+    public async Task A_renewed_certificate_is_served_without_a_restart()
+    {
+        using var first = new TestCertificates();
+        using var renewed = new TestCertificates();
+        var access = new Ham4Db.OpenGaussAgent.Configuration.AccessOptions
+        {
+            CertificateFile = first.PathOf("agent"),
+            KeyFile = first.KeyOf("agent"),
+            Token = RunningAgent.Token,
+        };
+        await using var agent = await RunningAgent.StartAsync(
+            RunningAgent.OptionsFor(_programs) with
+            {
+                Access = access,
+            }
+        );
+        await Assert.ThrowsAsync<RpcException>(() => DescribeAsync(renewed));
+
+        // Until the key follows, the previous pair stays in use.
+        File.Move(renewed.PathOf("agent"), access.CertificateFile, overwrite: true);
+        await DescribeAsync(first);
+        File.Move(renewed.KeyOf("agent"), access.KeyFile, overwrite: true);
+        await DescribeAsync(renewed);
+
+        async Task DescribeAsync(TestCertificates trusted)
+        {
+            var channel = agent.Channel(RunningAgent.Token, null, Handler(trusted, null));
+            await new InstanceAgent.InstanceAgentClient(channel).DescribeAsync(new(), cancellationToken: Token);
+        }
+    }
+
     private static SocketsHttpHandler Handler(TestCertificates certificates, string? name)
     {
         var policy = new X509ChainPolicy

@@ -71,7 +71,11 @@ public sealed class WriteLeaseTests
     public async Task A_restarted_agent_waits_briefly_for_its_managers(bool answer)
     {
         var lease = LeaseOf(1);
-        var waiting = lease.AwaitFirstRenewalAsync(TestContext.Current.CancellationToken);
+        var waiting = lease.AwaitFirstRenewalAsync(
+            TimeSpan.FromMilliseconds(1250),
+            Task.CompletedTask,
+            TestContext.Current.CancellationToken
+        );
         Assert.False(waiting.IsCompleted);
 
         foreach (var manager in Managers.Where(_ => answer))
@@ -82,6 +86,24 @@ public sealed class WriteLeaseTests
 
         await waiting.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
         Assert.Equal(answer, lease.Holds);
+    }
+
+    [Fact]
+    public void One_manager_can_relay_the_confirmation_of_a_replica_whose_agent_is_not_reached()
+    {
+        var lease = LeaseOf(2);
+        _time.Advance(TimeSpan.FromSeconds(31));
+        var relayed = Grant(lease) with
+        {
+            Replicas = [new("0", "", Counts: true, ConfirmedMillisecondsAgo: 1000), new("1", "", Counts: true)],
+        };
+
+        lease.HearManager(Managers[0], _time.GetTimestamp(), relayed);
+
+        Assert.True(lease.Holds);
+        Assert.Equal(["0", "1"], lease.UnreachedWitnesses);
+        _time.Advance(TimeSpan.FromSeconds(4));
+        Assert.False(lease.Holds);
     }
 
     private static LeaseTerms Grant(WriteLease lease, bool counts = true) =>

@@ -37,6 +37,14 @@ internal sealed class ProxySqlAdminServer : IAsyncDisposable
         Run(
             "CREATE TABLE stats_mysql_connection_pool (hostgroup INT, srv_host VARCHAR, srv_port INT, status VARCHAR, ConnUsed INT)"
         );
+        Run(
+            """
+            CREATE TABLE runtime_mysql_replication_hostgroups (writer_hostgroup INT, reader_hostgroup INT);
+            CREATE TABLE runtime_proxysql_servers (hostname VARCHAR, port INT);
+            CREATE TABLE global_variables (variable_name VARCHAR, variable_value VARCHAR);
+            INSERT INTO global_variables VALUES ('mysql-auto_increment_delay_multiplex', '5')
+            """
+        );
         _server = new FakeServer(ServeAsync);
     }
 

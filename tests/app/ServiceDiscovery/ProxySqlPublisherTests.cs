@@ -271,6 +271,50 @@ public sealed class ProxySqlPublisherTests
         Assert.Equal("10:127.0.0.1 20:127.0.0.2 20:127.0.0.3", proxy.Runtime);
     }
 
+    [Fact]
+    public async Task A_member_keeps_the_name_by_which_the_router_knows_it()
+    {
+        await using var proxy = new ProxySqlAdminServer();
+        proxy.Add(10, "127.1");
+        proxy.Add(20, "127.2");
+        await using var host = await HostAsync(proxy.Key);
+        var keys = await AddAsync(host);
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        Assert.Equal("10:127.1 20:127.0.0.3 20:127.2", proxy.Runtime);
+
+        await host.KillAsync(keys[0]);
+        _ = (await host.GetAsync("/api/recover/127.0.0.1/3306")).Ok;
+
+        await UntilAsync(() => proxy.Runtime.StartsWith("10:127.2 20:", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("UPDATE runtime_mysql_servers SET weight = 0", "has weight 0", true)]
+    [InlineData("UPDATE runtime_mysql_servers SET status = 'SHUNNED' WHERE hostgroup_id = 10", "is shunned", true)]
+    [InlineData("UPDATE runtime_mysql_servers SET status = 'OFFLINE_SOFT' WHERE hostgroup_id = 10", "is offline", true)]
+    [InlineData(
+        "INSERT INTO runtime_mysql_replication_hostgroups VALUES (10, 20)",
+        "mysql_replication_hostgroups",
+        false
+    )]
+    [InlineData("INSERT INTO runtime_proxysql_servers VALUES ('a', 6032), ('b', 6032)", "has 2 nodes", false)]
+    [InlineData("INSERT INTO mysql_servers (hostgroup_id, hostname) VALUES (99, 'staged')", "are not loaded", false)]
+    [InlineData("SELECT 1", "mysql-auto_increment_delay_multiplex", false)]
+    public async Task What_works_against_its_clients_is_reported(string change, string expected, bool hasNoWriter)
+    {
+        await using var proxy = new ProxySqlAdminServer();
+        await using var host = await HostAsync(proxy.Key);
+        await AddAsync(host);
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+
+        proxy.Answer(change);
+        await host.Service<RouterWatch>().RunAsync(force: true, ApiHost.Cancellation);
+
+        var status = (await host.Store.Routes.ListAsync(ApiHost.Cancellation))[0].Routers[0];
+        Assert.Contains(expected, status.Problem + status.Warning, StringComparison.Ordinal);
+        Assert.Equal(hasNoWriter, status.HasNoWriter);
+    }
+
     private static InstanceKey Key(string host) => new(DatabaseEngine.MySql, host, 3306);
 
     private static Task<ApiHost> HostAsync(

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Ham4Db.Core.Health;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Configuration;
 using Ham4Db.Topologies;
@@ -16,6 +17,7 @@ public sealed class AlertRuleTests
     [InlineData("dead replica", "Ham4DbReplicaBroken")]
     [InlineData("dead primary", "Ham4DbClusterDown", "Ham4DbFailoverNotReady", "Ham4DbReplicaBroken")]
     [InlineData("semi-sync timed out", "Ham4DbDurabilityLost")]
+    [InlineData("lost agent", "Ham4DbOwnPartFailing")]
     [InlineData("no manager", "Ham4DbNotWatching")]
     public async Task Exactly_the_expected_alerts_fire(string fault, params string[] expected)
     {
@@ -57,7 +59,8 @@ public sealed class AlertRuleTests
     [Fact]
     public void The_manual_lists_the_expressions_of_the_file()
     {
-        var manual = File.ReadAllText(Path.Combine(SourceFolder.Path, "docs", "metrics.md"));
+        var manual = File.ReadAllText(Path.Combine(SourceFolder.Path, "docs", "metrics.md"))
+            .Replace(@"\|", "|", StringComparison.Ordinal);
         var expressions = File.ReadLines(Path.Combine(SourceFolder.Path, "docs", "alerts.yml"))
             .Select(line => line.Trim())
             .Where(line => line.StartsWith("expr: ", StringComparison.Ordinal))
@@ -88,6 +91,7 @@ public sealed class AlertRuleTests
                 Alias = "db",
                 Primary = keys[0],
                 Outlook = new(keys[^1], []),
+                FailedChecks = fault == "lost agent" ? [new(CheckTopic.Agents, CheckStatus.Warn, "")] : [],
             },
             Cancelled
         );
@@ -101,7 +105,7 @@ public sealed class AlertRuleTests
                 ConnectedReplicas = 1,
             };
         }
-        else if (fault != "nothing")
+        else if (fault is "dead primary" or "dead replica")
         {
             await host.KillAsync(keys[fault == "dead primary" ? 0 : 1]);
         }

@@ -255,6 +255,45 @@ public sealed class HealthVerdictTests
         Assert.Equal(isAtRisk, health.Reasons.Any(reason => reason.Code == "weak-candidate"));
     }
 
+    [Theory, InlineData(true, HealthState.Down), InlineData(false, HealthState.AtRisk)]
+    public void A_router_without_a_writer_means_down(bool hasNoWriter, HealthState expected)
+    {
+        var problem = new CheckLine(
+            CheckTopic.Router,
+            CheckStatus.Fail,
+            "",
+            Instance: hasNoWriter ? TestFleet.Key(1) : null
+        );
+
+        var health = HealthVerdict.Judge(Facts(TestFleet.Oracle(2)) with { FailedChecks = [problem] });
+
+        Assert.Equal((expected, "router-problem"), (health.State, health.Reasons[0].Code));
+    }
+
+    [Fact]
+    public void A_held_failover_is_explained()
+    {
+        var health = HealthVerdict.Judge(
+            Facts(TestFleet.Oracle(2).Dead(1)) with
+            {
+                Refusal = "Too few replicas confirm it.",
+            }
+        );
+
+        var held = Assert.Single(health.Reasons, reason => reason.Code == "failover-held");
+        Assert.EndsWith("Too few replicas confirm it.", held.Description, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(2, 3), InlineData(3, 2)]
+    public void A_candidate_that_the_routers_lack_comes_last(int unroutable, int expected)
+    {
+        var policy = new RecoveryPolicy { Unroutable = [TestFleet.Key(unroutable)] };
+
+        var plan = RecoveryPlanner.PlanDeadPrimary(TestFleet.Oracle(2).Dead(1).Topology, TestFleet.Key(1), policy);
+
+        Assert.Equal(TestFleet.Key(expected), plan.Candidate);
+    }
+
     private static TestFleet WithFormerPrimary(TestFleet fleet) =>
         fleet
             .Snapshot([4], s => s with { Replication = null, IsReadOnly = true })

@@ -36,6 +36,24 @@ public sealed class WrongDirectoryTests
         await lab.AssertFollowAsync(1);
     }
 
+    [Fact]
+    public async Task A_rebuild_names_and_keeps_what_was_never_logged()
+    {
+        await using var lab = await RebuildLab.StartAsync("mariadb");
+        await lab.AssertFollowAsync(1, 2);
+        await lab.QueryAsync(1, "SET sql_log_bin = 0; CREATE SCHEMA reports; CREATE TABLE reports.t (v int)");
+        await File.WriteAllTextAsync(
+            Path.Combine(await ReadDataFolderAsync(lab, 1), "dump.sql"),
+            "the only dump",
+            Token
+        );
+
+        var said = await lab.Manager.RunAsync("rebuild", lab.Address(1), "--confirm");
+
+        Assert.Contains("dump.sql, reports", said.ReplaceLineEndings(" "), StringComparison.Ordinal);
+        Assert.True(File.Exists(Path.Combine(Assert.Single(lab.Leftovers(1)), "dump.sql")));
+    }
+
     private static string ConfigurationOf(RebuildLab lab, int server) => Path.Combine(lab.Folder(server), "agent.json");
 
     private static async Task<string> ReadDataFolderAsync(RebuildLab lab, int server)

@@ -74,10 +74,12 @@ internal sealed class ManagerProcess : IAsyncDisposable
     public void Signal(string name) => Process.Start("kill", ["-" + name, $"{_process!.Id}"]).WaitForExit();
 
     /// <summary>An orderly end.</summary>
-    public async Task StopAsync()
+    /// <returns>Its exit code.</returns>
+    public async Task<int> StopAsync()
     {
         Signal("TERM");
         await _process!.WaitForExitAsync(TestContext.Current.CancellationToken);
+        return _process.ExitCode;
     }
 
     /// <summary>What a path of its API answers; null where it does not answer, or says no.</summary>

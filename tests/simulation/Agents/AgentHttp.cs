@@ -34,6 +34,11 @@ internal sealed class AgentHttp(Site site, SimProcess caller) : HttpClients
 
         private Task<Reply<ApiResponse>> AskAgentAsync(Uri url, CancellationToken cancellationToken)
         {
+            if (site.AgentPortBlockers > 0)
+            {
+                return Task.FromResult(new Reply<ApiResponse>(null, CallFailure.Refused));
+            }
+
             var agent = site.Agents.Single(one => one.Host.Address == url.Host);
             var call = new Call<ApiResponse>(site.World.Network, caller, agent) { IsRead = true };
             return call.SendAsync(agent.ReportSource, timeout, cancellationToken);

@@ -11,8 +11,7 @@ namespace Ham4Db.Simulator.Agents;
 
 /// <summary>MySQL or MariaDB, as its agent handles it.</summary>
 internal sealed class BinlogDatabase(BinlogServer server, AgentOptions options, SimProcess agent)
-    : SimDatabase(server, options, agent),
-        IDatabase
+    : SimDatabase(server, options, agent)
 {
     private readonly BinlogServer _server = server;
 
@@ -42,7 +41,7 @@ internal sealed class BinlogDatabase(BinlogServer server, AgentOptions options, 
 
     public override Task StopHardAsync(CancellationToken cancellationToken) => StopAsync(cancellationToken);
 
-    public async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken)
+    public override async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken)
     {
         await RequireAnswerAsync(cancellationToken);
         return _server.IsReceiving
@@ -50,9 +49,9 @@ internal sealed class BinlogDatabase(BinlogServer server, AgentOptions options, 
             : FollowedSource.None;
     }
 
-    public bool StartsReadOnly(int pid) => _server.StartsReadOnly;
+    public override bool StartsReadOnly(int pid) => _server.StartsReadOnly;
 
-    public async Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken)
+    public override async Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken)
     {
         await base.StopHardAsync(cancellationToken);
         if (_server.StartsReadOnly)

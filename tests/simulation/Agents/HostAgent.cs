@@ -23,6 +23,8 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
     private readonly DataCopy _copy = new();
     private ServiceProcess? _service;
 
+    public string AdvertisedAddress { get; set; } = server.Host.Address;
+
     public override SimProcess? Listening => _service is { IsServing: true } ? Process : null;
 
     public override void Stop() => _service?.StopApplication();
@@ -86,7 +88,7 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
         new()
         {
             NodeName = Host.Name,
-            AdvertisedAddress = Host.Address,
+            AdvertisedAddress = AdvertisedAddress,
             StateFolder = Path.Combine(site.Folder, Host.Name),
             Server = new()
             {

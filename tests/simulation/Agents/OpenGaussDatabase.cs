@@ -63,6 +63,9 @@ internal sealed class OpenGaussDatabase(OpenGaussServer server, AgentOptions opt
         }
     }
 
+    public override async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken) =>
+        FollowedSource.Of(await DescribeAsync(members: false, cancellationToken));
+
     public override async Task InstallAsync(
         IReadOnlyList<Entry> copy,
         ActRequest request,

@@ -11,8 +11,7 @@ namespace Ham4Db.Simulator.Agents;
 
 /// <summary>PostgreSQL, as its agent handles it: standby.signal is the fence.</summary>
 internal sealed class PostgreSqlDatabase(PostgreSqlServer server, AgentOptions options, SimProcess agent)
-    : SimDatabase(server, options, agent),
-        IDatabase
+    : SimDatabase(server, options, agent)
 {
     private const string SelfFencingOrder = "self-fencing";
 
@@ -104,15 +103,15 @@ internal sealed class PostgreSqlDatabase(PostgreSqlServer server, AgentOptions o
         return Task.FromResult<LogPart?>(part);
     }
 
-    public async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken) =>
+    public override async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken) =>
         await AnswersAsync(cancellationToken)
         && _server is { IsStandby: true, IsReceiverStopped: false, SourceHost: { } host }
             ? FollowedSource.At($"{host} {_server.Port}", _server.Receiver.IsConnected)
             : FollowedSource.None;
 
-    public bool StartsReadOnly(int pid) => _server.Signal is not null;
+    public override bool StartsReadOnly(int pid) => _server.Signal is not null;
 
-    public void BlockRestart()
+    public override void BlockRestart()
     {
         if (_server.Signal is null)
         {
@@ -120,10 +119,10 @@ internal sealed class PostgreSqlDatabase(PostgreSqlServer server, AgentOptions o
         }
     }
 
-    public Task UnblockRestartAsync(IActionProgress progress, CancellationToken cancellationToken) =>
+    public override Task UnblockRestartAsync(IActionProgress progress, CancellationToken cancellationToken) =>
         ResumeAsync(SelfFencingOrder, starts: false, cancellationToken);
 
-    public Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken) =>
+    public override Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken) =>
         FenceAsync(SelfFencingOrder, cancellationToken);
 
     public override async Task InstallAsync(

@@ -62,6 +62,9 @@ internal abstract class SimDatabase(Server server, AgentOptions options, SimProc
                 server.Port,
                 server.IsResponsive ? started.Ticks / TimeSpan.TicksPerMicrosecond : null
             )
+            {
+                ServerNumber = server.IsResponsive ? snapshot?.ServerNumber ?? 0 : 0,
+            }
         );
     }
 
@@ -69,6 +72,18 @@ internal abstract class SimDatabase(Server server, AgentOptions options, SimProc
         Task.FromResult<Setup?>(
             new() { ServesDataFolder = true, StartsReadOnly = server is not BinlogServer { StartsReadOnly: false } }
         );
+
+    public abstract Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken);
+
+    public virtual bool StartsReadOnly(int pid) => false;
+
+    public virtual void BlockRestart() { }
+
+    public virtual Task UnblockRestartAsync(IActionProgress progress, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public virtual Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken) =>
+        StopHardAsync(cancellationToken);
 
     public virtual Refusal? Check(ActRequest request) => null;
 

@@ -31,6 +31,8 @@ internal sealed class SimServerProcess(DatabaseOptions options, Server server) :
 
     public override Postmaster Read() => Of(server);
 
+    public override Postmaster ReadIn(string folder) => Read();
+
     public override bool MaySignal(int pid) => pid > 0;
 
     public override void Suspend(int pid)

@@ -129,8 +129,13 @@ internal sealed class FaultRunner
         var replica = byReign[1 + (fault.Variant % (byReign.Count - 1))];
         return fault switch
         {
-            { Kind: FaultKind.Rebuild or FaultKind.DetachReplica or FaultKind.StopReplica or FaultKind.ApplyLag } =>
-                replica,
+            {
+                Kind: FaultKind.Rebuild
+                    or FaultKind.DetachReplica
+                    or FaultKind.StopReplica
+                    or FaultKind.ApplyLag
+                    or FaultKind.CopyAgentFile
+            } => replica,
             { Target: FaultTarget.Replica } => replica,
             { Target: FaultTarget.LastChanged } => _lastChanged ?? replica,
             { Target: FaultTarget.FormerPrimary } => byReign[1],

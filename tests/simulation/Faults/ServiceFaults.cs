@@ -1,3 +1,4 @@
+using Ham4Db.Simulator.Agents;
 using Ham4Db.Simulator.Engines;
 using Ham4Db.Simulator.Scenarios;
 
@@ -30,6 +31,12 @@ internal sealed class ServiceFaults(Site site, Backups backups)
                 () => agent.Host.IsDiskFull = true,
                 () => agent.Host.IsDiskFull = false
             ),
+            FaultKind.CopyAgentFile => CopyAgentFileAsync(blow, agent),
+            FaultKind.CloseAgentPorts => blow.DuringAsync(
+                "a firewall closes the agents' ports to each other",
+                () => site.AgentPortBlockers++,
+                () => site.AgentPortBlockers--
+            ),
             FaultKind.StepManagerClock => blow.StepClockAsync(manager.Host),
             FaultKind.StallStore => blow.DuringAsync(
                 "writes to the store stall",
@@ -58,6 +65,23 @@ internal sealed class ServiceFaults(Site site, Backups backups)
             () => process?.Stop(StopCauses.Hang),
             () => process?.Continue(StopCauses.Hang)
         );
+    }
+
+    private Task CopyAgentFileAsync(Blow blow, HostAgent agent)
+    {
+        var primary = site.World.Servers.MaxBy(server => server.Reign)!;
+        return blow.DuringAsync(
+            $"{agent} runs with the AdvertisedAddress of {primary}",
+            () => Advertise(primary.Host),
+            () => Advertise(agent.Host)
+        );
+
+        void Advertise(Host host)
+        {
+            agent.AdvertisedAddress = host.Address;
+            agent.Process?.Kill();
+            agent.Start();
+        }
     }
 
     // Managers that share a store keep running while it is restored. A single one is stopped for that.

@@ -11,7 +11,13 @@ internal sealed record Strike(FaultKind Kind, Server Server, TimeSpan BeganAt)
     public TimeSpan? EndedAt { get; set; }
 
     public bool HitsAgent =>
-        Kind is FaultKind.KillAgent or FaultKind.RestartAgent or FaultKind.HangAgent or FaultKind.AgentDiskFull;
+        Kind
+            is FaultKind.KillAgent
+                or FaultKind.RestartAgent
+                or FaultKind.HangAgent
+                or FaultKind.AgentDiskFull
+                or FaultKind.CopyAgentFile
+                or FaultKind.CloseAgentPorts;
 
     public bool HitsRouter => Kind is FaultKind.RestartRouter or FaultKind.IsolateRouter;
 

@@ -50,6 +50,11 @@ internal sealed class SimRouterList(Ham4DbOptions options, World world, SimRoute
 
         public bool Lacks(InstanceKey server) => false;
 
+        public string? FindFault(InstanceKey server) => null;
+
+        public Task<RouterSetup> InspectAsync(CancellationToken cancellationToken) =>
+            Task.FromResult(new RouterSetup(Problem: null, []));
+
         public Task HoldAsync(CancellationToken cancellationToken) =>
             RunAsync(() => router.Set(router.Writer, isHeld: true), cancellationToken);
 

@@ -33,6 +33,8 @@ internal enum FaultKind
     RestartAgent,
     HangAgent,
     AgentDiskFull,
+    CopyAgentFile,
+    CloseAgentPorts,
     KillManager,
     RestartManager,
     PauseManager,

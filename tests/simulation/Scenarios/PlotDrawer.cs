@@ -15,7 +15,9 @@ internal sealed class PlotDrawer(Dice dice, Setup setup)
             (3, PartitionAndFailingCandidate),
             (2, LastCopy),
             (2, InterruptedSwitchover),
-            (1, RestartBehindPartition)
+            (1, RestartBehindPartition),
+            (setup.Allows(FaultKind.CloseAgentPorts) ? 2 : 0, ManagerLossBehindClosedPorts),
+            (setup.Allows(FaultKind.CopyAgentFile) ? 1 : 0, FailoverBesideCopiedAgentFile)
         )();
 
     // It outlasts connections and the write lease, but not the tolerance.
@@ -84,6 +86,26 @@ internal sealed class PlotDrawer(Dice dice, Setup setup)
         return new(
             Patient,
             [partition, OnPrimary(FaultKind.KillServer, after: dice.Between(1000, 7000), lasts: dice.Below(400))]
+        );
+    }
+
+    private Plot ManagerLossBehindClosedPorts()
+    {
+        var firewall = OnPrimary(FaultKind.CloseAgentPorts, after: dice.Below(2000), lasts: 25_000);
+        var kind = dice.OneOf(FaultKind.RestartManager, FaultKind.KillManager);
+        return new(setup, [firewall, OnPrimary(kind, after: dice.Below(8000), lasts: dice.Between(6000, 12_000))]);
+    }
+
+    // The agent has time to take the primary's write lease, and may then see its own server promoted.
+    private Plot FailoverBesideCopiedAgentFile()
+    {
+        var copy = OnPrimary(FaultKind.CopyAgentFile, after: dice.Below(2000), lasts: 36_000);
+        return new(
+            setup,
+            [
+                copy,
+                OnPrimary(FaultKind.KillServer, after: dice.Between(3000, 20_000), lasts: dice.Between(3000, 15_000)),
+            ]
         );
     }
 

@@ -94,6 +94,12 @@ internal sealed record Setup(SimEngine Engine)
             FaultKind.KillAgent or FaultKind.RestartAgent or FaultKind.HangAgent or FaultKind.AgentDiskFull =>
                 HasAgents,
             FaultKind.Rebuild or FaultKind.RollingRestart => HasAgents,
+
+            // A manager has no view of openGauss that is independent of the agent.
+            FaultKind.CopyAgentFile => HasAgents && Engine != SimEngine.OpenGauss,
+
+            // With these ports closed, a primary cannot tell the loss of its only manager from a partition.
+            FaultKind.CloseAgentPorts => HasAgents && Managers > 1,
             FaultKind.RestartRouter or FaultKind.IsolateRouter => HasRouter,
             FaultKind.StopStore => Managers > 1,
             FaultKind.DetachReplica or FaultKind.StopReplica => Engine != SimEngine.OpenGauss,

@@ -18,4 +18,20 @@ public sealed class KeptScenarioTests(SharedPlayer shared) : IClassFixture<Share
 
         Assert.True(result.Violations.Count == 0, string.Join('\n', result.Transcript));
     }
+
+    // The judge demands no writes while no manager runs, so this scenario needs an assertion of its own.
+    [Fact]
+    public void Standbys_resume_a_suspended_primary_without_a_manager()
+    {
+        var scenario = Scenario.Read(Sources.PathOf("kept/standbys-resume-primary-without-manager.json"));
+
+        var transcript = shared.Player.Play(scenario, Detail.Events).Transcript;
+
+        var withoutManager = transcript.TakeWhile(line =>
+            !line.Contains("OVER  RestartManager", StringComparison.Ordinal)
+        );
+        Assert.Contains(withoutManager, line =>
+            line.Contains("db1's agent resumes the server", StringComparison.Ordinal)
+        );
+    }
 }

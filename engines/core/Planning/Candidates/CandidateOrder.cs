@@ -31,6 +31,7 @@ static class CandidateOrder
             c => c.Member.Snapshot is { Condition: not null, SemiSync.ReplicaEnabled: false } ? 1 : 0,
             (_, _) => "it is a synchronous replica"
         ),
+        new(c => c.Context.Policy.Unroutable.Contains(c.Key) ? 1 : 0, (_, _) => "the routers can send writes to it"),
         new(
             c => c.IsDirect ? 0 : 1,
             (_, worse) => $"it replicates directly from {worse.Context.Old.Key}; deeper tiers are the last resort"

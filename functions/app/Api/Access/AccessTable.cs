@@ -29,6 +29,7 @@ internal static class AccessTable
         new("/api/forget-cluster", true, AccessRole.Admin),
         new("/api/reload-configuration", null, AccessRole.Admin),
         new("/api/v2/settings", true, AccessRole.Admin),
+        new("/api/v2/managers", true, AccessRole.Admin),
         new("/api/v2/clusters/{id}/forget", true, AccessRole.Admin),
         // What agents report. Their credentials are on every database host, and must be good for nothing else.
         new("/api/agent/health", null, AccessRole.Agent),

@@ -71,7 +71,7 @@ internal sealed class OidcAuthenticator(Ham4DbOptions options, RoleMap roles, Oi
 
     private Authentication Identify(ClaimsIdentity claims)
     {
-        string[] Values(string type) => [.. claims.FindAll(type).Select(claim => claim.Value)];
+        string[] Values(string name) => [.. NestedClaims.Find(claims, name)];
         if (Values("sub") is not [var subject] || !CallerIdentity.IsName(subject))
         {
             return Authentication.Refused("the token does not identify a user: it has no sub claim.");

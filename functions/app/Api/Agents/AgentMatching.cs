@@ -1,5 +1,9 @@
+using Ham4Db.Agents;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.State.Agents;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 
@@ -19,6 +23,45 @@ internal sealed class AgentMatching(FleetReader reader, FleetStore store)
         {
             return false;
         }
+    }
+
+    /// <summary>What the server at an agent's address has just reported; null if it does not respond.</summary>
+    public async Task<NamedServer?> NameServerAsync(InstanceKey? address, CancellationToken cancellationToken)
+    {
+        // A manager knows openGauss only through its agent, so it has nothing independent to say.
+        if (address is not { Engine: not DatabaseEngine.OpenGauss } key)
+        {
+            return null;
+        }
+
+        try
+        {
+            var entry = await reader.FindInstanceAsync(key, cancellationToken);
+            var view = entry is null
+                ? null
+                : await reader.ReadAsync(new ClusterRecord { ClusterId = entry.ClusterId }, cancellationToken);
+            return
+                view?.Topology.Members.GetValueOrDefault(key) is { IsLastCheckValid: true, IsRebuilding: false } member
+                && !view.IsStale
+                ? Name(view, member)
+                : null;
+        }
+        catch (StoreUnavailableException)
+        {
+            return null;
+        }
+    }
+
+    private static NamedServer Name(ClusterView view, ClusterMember member)
+    {
+        var identity = new ExpectedServer(member.Key, member.Snapshot, IsRunning: true).ToIdentity();
+        return new(
+            identity.Identifier,
+            member.Key.Engine == DatabaseEngine.MySql ? member.Snapshot.ServerNumber : 0,
+            identity.DataFolder,
+            identity.HasStartedAtUnixUs ? identity.StartedAtUnixUs : null,
+            view.MaxAgeSecondsOf(member)
+        );
     }
 
     /// <summary>The host of the monitored server, or else the host to discover.</summary>

@@ -16,6 +16,7 @@ internal sealed class AgentRegistration(
     AgentWarnings warnings,
     AgentMatching matching,
     AgentProblemLog problems,
+    MisdirectedAgents misdirected,
     FleetReader reader,
     FleetStore store,
     Discovery discovery,
@@ -45,6 +46,15 @@ internal sealed class AgentRegistration(
             problems.Write(report.Id, $"Its registration was refused: {exception.Message}");
             throw;
         }
+    }
+
+    /// <summary>Takes the heartbeat of an agent that manages another server than the one at its address.</summary>
+    /// <exception cref="OperationException">The heartbeat says something that is not allowed.</exception>
+    public void Refuse(AgentReport report, string problem)
+    {
+        rules.Check(report);
+        misdirected.Hear(report, problem);
+        problems.Write(report.Id, problem);
     }
 
     /// <summary>Logs and returns the warning about an agent that matches no server although discovery has had its time.</summary>
@@ -128,7 +138,7 @@ internal sealed class AgentRegistration(
                 $"The agent at {report.Id} registered."
             );
         }
-        else
+        else if (before.Report.WithoutLease() != report.WithoutLease())
         {
             AgentLog.Changed(logger, report.Id);
         }

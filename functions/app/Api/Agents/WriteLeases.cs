@@ -16,6 +16,7 @@ namespace Ham4Db.Functions.Api.Agents;
 /// <summary>Decides whether this manager renews a primary's write lease, and names the replicas that can renew it too.</summary>
 internal sealed class WriteLeases(
     AgentDirectory agents,
+    WitnessRelay relay,
     FleetReader reader,
     FleetStore store,
     Ham4DbOptions options,
@@ -23,10 +24,19 @@ internal sealed class WriteLeases(
 )
 {
     private static readonly LeaseTerms Withheld = new(LeaseVerdict.Withheld, []);
-    private static readonly LeaseTerms NotPrimary = new(LeaseVerdict.NotPrimary, []);
+
+    /// <summary>The terms under which an agent holds no lease.</summary>
+    public static LeaseTerms NotPrimary { get; } = new(LeaseVerdict.NotPrimary, []);
 
     /// <summary>The terms for the server of an agent.</summary>
-    public async Task<LeaseTerms> DecideAsync(AgentReport report, CancellationToken cancellationToken)
+    /// <param name="report">The agent's heartbeat.</param>
+    /// <param name="late">The witnesses that the agent does not reach.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public async Task<LeaseTerms> DecideAsync(
+        AgentReport report,
+        IReadOnlyList<string> late,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -34,7 +44,9 @@ internal sealed class WriteLeases(
             var key = new InstanceKey(report.Engine, report.Address, report.Port ?? 0);
             var entry = await reader.FindInstanceAsync(agents.Find(report.Id)?.Instance ?? key, cancellationToken)
                 ?? await reader.FindInstanceAsync(key, cancellationToken);
-            var terms = entry is null ? NotPrimary : await DecideAsync(entry.ClusterId, entry.Key, cancellationToken);
+            var terms = entry is null
+                ? NotPrimary
+                : await DecideAsync(entry.ClusterId, entry.Key, late, cancellationToken);
 
             // Without the shared store, this manager would not know of another one's failover.
             return store.DetachedSince is null ? terms : Withheld;
@@ -48,6 +60,7 @@ internal sealed class WriteLeases(
     private async Task<LeaseTerms> DecideAsync(
         string clusterId,
         InstanceKey address,
+        IReadOnlyList<string> late,
         CancellationToken cancellationToken
     )
     {
@@ -80,7 +93,7 @@ internal sealed class WriteLeases(
         var members = topology.Members.Keys.Count(key => topology.CanonicalKey(key) == key);
         return new(
             LeaseVerdict.Granted,
-            FailsOver(topology) ? [.. ReplicasOf(topology, primary)] : [],
+            FailsOver(topology) ? [.. ReplicasOf(topology, primary, late)] : [],
             options.SharesStorage() ? members : 0
         );
     }
@@ -110,7 +123,11 @@ internal sealed class WriteLeases(
             && OtherManagers.Of(topology) is null;
     }
 
-    private IEnumerable<LeaseReplica> ReplicasOf(ClusterTopology topology, ClusterMember primary)
+    private IEnumerable<LeaseReplica> ReplicasOf(
+        ClusterTopology topology,
+        ClusterMember primary,
+        IReadOnlyList<string> late
+    )
     {
         var witnesses = Witnesses.OfFailure(topology, primary);
         var counted = witnesses.Confirming.Concat(witnesses.Missing).ToHashSet();
@@ -125,10 +142,13 @@ internal sealed class WriteLeases(
             {
                 var isLive = AgentFreshness.StateOf(agent, time.GetUtcNow()) == AgentState.Live;
                 var address = AgentId.Of(agent.Report.Address, agent.Report.AgentPort + 1);
+                var name = replica.Key.ToString();
+                var confirmed = late.Contains(name) ? relay.Confirm(replica) : null;
                 yield return new(
-                    replica.Key.ToString(),
+                    name,
                     address,
-                    hasCandidate && isLive && counted.Contains(replica.Key)
+                    hasCandidate && isLive && counted.Contains(replica.Key),
+                    confirmed?.TotalMilliseconds
                 );
             }
         }

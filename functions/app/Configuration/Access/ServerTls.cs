@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Ham4Db.Engines.Shared.Tls;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace Ham4Db.Functions.Configuration.Access;
@@ -14,17 +15,18 @@ public static class ServerTls
     /// <exception cref="ConfigurationException">A file holds no certificate, or not the key of it.</exception>
     public static Action<HttpsConnectionAdapterOptions> From(Ham4DbOptions options)
     {
-        var certificate = Read(nameof(options.SSLCertFile), options.SSLCertFile, path =>
-            X509Certificate2.CreateFromPemFile(path, options.SSLPrivateKeyFile)
-        );
-        var chain = Read(nameof(options.SSLCertFile), options.SSLCertFile, ReadAll);
+        var certificate = Read(nameof(options.SSLCertFile), options.SSLCertFile, path => new RenewedCertificate(
+            path,
+            options.SSLPrivateKeyFile
+        ));
+
         var authorities = options is { UseMutualTLS: true, SSLCAFile.Length: > 0 }
             ? Read(nameof(options.SSLCAFile), options.SSLCAFile, ReadAll)
             : [];
         return https =>
         {
-            https.ServerCertificate = certificate;
-            https.ServerCertificateChain = [.. chain.Skip(1)];
+            https.ServerCertificate = certificate.Current.TargetCertificate;
+            https.OnAuthenticate = (_, tls) => tls.ServerCertificateContext = certificate.Current;
             if (!options.UseMutualTLS)
             {
                 return;

@@ -7,7 +7,7 @@ namespace Ham4Db.Functions.Configuration.Loading;
 /// <summary>A key in force: the property of <see cref="Ham4DbOptions"/> that holds it, and what its value may be.</summary>
 internal sealed class OptionKey
 {
-    private static readonly Ham4DbOptions Defaults = new();
+    public static readonly Ham4DbOptions Defaults = new();
     private readonly PropertyInfo _property;
 
     private OptionKey(PropertyInfo property)

@@ -95,7 +95,7 @@ public sealed class HookShell(Ham4DbOptions options, TimeProvider time, ILogger<
         }
 
         await Task.WhenAny(drained, Task.Delay(DrainTime, time, cancellationToken));
-        return output.Show(Secrets());
+        return output.Show(Secrets.Of(options));
 
         Func<Task> Drain(StreamReader reader) => () => output.DrainAsync(reader);
     }
@@ -141,17 +141,4 @@ public sealed class HookShell(Ham4DbOptions options, TimeProvider time, ILogger<
 
         return start;
     }
-
-    private IEnumerable<string> Secrets() =>
-        OptionKey
-            .All.Where(key => key.Rule.Secret)
-            .Select(key => key.Get(options))
-            .OfType<string>()
-            .Concat(options.MySQLTopologyCredentials.Select(account => account.Password))
-            .Concat(options.PgBouncerAdmins.Select(admin => admin.Password))
-            .Concat(options.Webhooks.SelectMany(endpoint => endpoint.Headers.Values.Append(endpoint.Proxy)))
-            .Concat(options.ProxySQLAdmins.Select(admin => admin.Password))
-            .Concat(
-                options.Webhooks.SelectMany(endpoint => endpoint.Secrets.Concat([endpoint.Url, endpoint.RoutingKey]))
-            );
 }

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Probing;
@@ -35,13 +36,12 @@ public sealed class DetectionTrigger(
     )
     {
         var now = time.GetUtcNow();
-        // Between two primaries there is a moment without one.
         var seen = record
             .Findings.Where(f =>
                 f.Action != FindingAction.None
                 && !f.IsSkippable
-                && !RecoveryTrigger.IsOwnDoing(f, topology, cluster.State)
-                && !(f.Code == AnalysisCode.NoWriteablePrimary && cluster.State.ActiveRecovery is not null)
+                && !IsExpected(f, topology)
+                && !cluster.RestsOnOneTimeout(f)
             )
             .Select(f => new Detection(f.Instance, f.Code, f.Description, now)
             {
@@ -68,6 +68,19 @@ public sealed class DetectionTrigger(
         }
         await cluster.SignalAsync(client, ClusterOperations.Detect, seen, cancellationToken);
     }
+
+    // An alert must mean that something is wrong with a database, not that Ham4Db is at work or lacks an agent.
+    private bool IsExpected(Finding finding, ClusterTopology topology) =>
+        RecoveryTrigger.IsOwnDoing(finding, topology, cluster.State)
+        || topology.RunsWithoutAgent(topology.Members[finding.Instance])
+        || finding.Code switch
+        {
+            // Between two primaries there is a moment without one, and then one without replicas.
+            AnalysisCode.NoWriteablePrimary => cluster.State.ActiveRecovery is not null,
+            AnalysisCode.LockedSemiSyncPrimary or AnalysisCode.NoSynchronousStandby =>
+                cluster.State.ActiveRecovery?.Kind.ChangesPrimary() == true,
+            _ => false,
+        };
 
     private async Task SettleLostAsync(
         ClusterTopology topology,

@@ -38,7 +38,11 @@ public sealed class SwitchoverPreflight(
     )
     {
         var (shutsDown, staysPrimary, silence) = await AskAgentAsync(topology.Primary?.Key, cancellationToken);
-        var policy = Policies.ForRecovery(options, topology) with { OldPrimaryStaysPrimary = staysPrimary };
+        var policy = Policies.ForRecovery(options, topology) with
+        {
+            OldPrimaryStaysPrimary = staysPrimary,
+            Unroutable = await RouterFindings.FindUnroutableAsync(store, options, topology, cancellationToken),
+        };
         var plan = RecoveryPlanner.PlanTakeover(topology, policy, designated, choose);
         if (!plan.IsExecutable)
         {

@@ -1,6 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
-using System.Text;
 using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Routing.HAProxy;
@@ -9,9 +6,15 @@ namespace Ham4Db.Functions.Routing.HAProxy;
 internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> writers, List<HAProxyServer> readers)
     : IRouterSession
 {
-    private const int MaxAnswerBytes = 1 << 20;
+    private const string AddedPrefix = "ham4db-";
 
-    private static readonly TimeSpan ResolveTimeout = TimeSpan.FromMilliseconds(500);
+    private bool HasUnknownWriter => writers.Exists(server => server is { Member: null, IsDisabled: false });
+
+    // The other servers must show that HAProxy reaches members at the addresses by which the manager knows them.
+    private bool MayAddServer =>
+        !HasUnknownWriter
+        && writers.Exists(server => server.Member is not null)
+        && !writers.Exists(server => server.Name.Contains(':'));
 
     public static async Task<IRouterSession> OpenAsync(
         HAProxyAdmin admin,
@@ -19,13 +22,31 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
         CancellationToken cancellationToken
     )
     {
-        var reading = Task.WhenAll(
-            ReadAsync(admin, admin.WriterBackend, members, cancellationToken),
-            ReadAsync(admin, admin.ReaderBackend, members, cancellationToken)
+        string[] backends =
+            admin.ReaderBackend.Length > 0 ? [admin.WriterBackend, admin.ReaderBackend] : [admin.WriterBackend];
+        var answers = await HAProxySocket.SendAsync(
+            admin,
+            [.. backends.Select(ShowServers), "show cli level"],
+            cancellationToken
         );
-        await Task.WhenAll(EnsureAdminAsync(admin, cancellationToken), reading);
-        var backends = await reading;
-        return new HAProxySession(admin, backends[0], backends[1]);
+
+        // Lower levels can read the state, so they would otherwise fail only at the first change.
+        if (answers is [.., var level and ("user" or "operator")])
+        {
+            throw new RouterException($"its socket has level {level}, and needs level admin");
+        }
+
+        var servers = await Task.WhenAll(
+            backends.Select(
+                (backend, index) =>
+                    MatchAsync(
+                        HAProxyServer.Parse(backend, answers.ElementAtOrDefault(index) ?? ""),
+                        members,
+                        cancellationToken
+                    )
+            )
+        );
+        return new HAProxySession(admin, servers[0], servers.ElementAtOrDefault(1) ?? []);
     }
 
     public bool WritesTo(InstanceKey server) => writers.Exists(writer => writer.Member == server && !writer.IsDisabled);
@@ -38,6 +59,23 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
         return faults.Contains(null) ? null : faults.FirstOrDefault();
     }
 
+    public Task<RouterSetup> InspectAsync(CancellationToken cancellationToken)
+    {
+        var added = writers.Where(server =>
+            server.Member is not null && server.Name.StartsWith(AddedPrefix, StringComparison.Ordinal)
+        );
+        return Task.FromResult(
+            new RouterSetup(
+                Problem: null,
+                [
+                    .. added.Select(server =>
+                        $"Ham4Db added {server.Member} to {server.Backend} without the other servers' options; list it in the configuration"
+                    ),
+                ]
+            )
+        );
+    }
+
     // HAProxy knows nothing of transactions, so there is nothing to wait for.
     public Task HoldAsync(CancellationToken cancellationToken) =>
         RunAsync(
@@ -47,6 +85,11 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
 
     public async Task PointAsync(RouteTarget target, CancellationToken cancellationToken)
     {
+        if (Lacks(target.Primary) && MayAddServer)
+        {
+            await TryAddAsync(target.Primary, cancellationToken);
+        }
+
         // If no server is recognized as the primary, an unrecognized one may be it.
         var isMissing = Lacks(target.Primary);
         var others = writers.Where(server =>
@@ -63,7 +106,10 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
         );
         if (isMissing)
         {
-            throw new RouterException($"backend {admin.WriterBackend} has no server for the primary {target.Primary}");
+            throw new RouterException($"backend {admin.WriterBackend} has no server for the primary {target.Primary}")
+            {
+                LeavesNoWriter = !HasUnknownWriter,
+            };
         }
 
         // Once every member is recognized, the remaining servers are known to be outside the cluster.
@@ -75,7 +121,8 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
 
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
-        var current = await ReadAsync(admin, admin.WriterBackend, [], cancellationToken);
+        var answers = await HAProxySocket.SendAsync(admin, [ShowServers(admin.WriterBackend)], cancellationToken);
+        var current = HAProxyServer.Parse(admin.WriterBackend, answers.FirstOrDefault() ?? "");
         var held = current.Where(server => server is { IsDraining: true, IsDisabled: false });
         await RunAsync(held.Select(server => $"set server {server.Path} state ready"), cancellationToken);
     }
@@ -88,37 +135,20 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
     private static string[] Disable(HAProxyServer server) =>
         server.IsDisabled ? [] : [$"set server {server.Path} state maint", $"shutdown sessions server {server.Path}"];
 
-    // Lower levels can read the state, so they would otherwise fail only at the first change.
-    private static async Task EnsureAdminAsync(HAProxyAdmin admin, CancellationToken cancellationToken)
-    {
-        var level = (await SendAsync(admin, "show cli level", cancellationToken)).Trim();
-        if (level is "user" or "operator")
-        {
-            throw new RouterException($"its socket has level {level}, and needs level admin");
-        }
-    }
+    private static string ShowServers(string backend) => $"show servers state {backend}";
 
-    private static async Task<List<HAProxyServer>> ReadAsync(
-        HAProxyAdmin admin,
-        string backend,
+    private static async Task<List<HAProxyServer>> MatchAsync(
+        List<HAProxyServer> listed,
         IReadOnlyList<InstanceKey> members,
         CancellationToken cancellationToken
     )
     {
-        if (backend.Length == 0)
-        {
-            return [];
-        }
-
-        var answer = await SendAsync(admin, $"show servers state {backend}", cancellationToken);
-        var servers = HAProxyServer
-            .Parse(backend, answer)
-            .ConvertAll(server =>
-                server with
-                {
-                    Member = members.Where(server.IsNamed).Cast<InstanceKey?>().FirstOrDefault(),
-                }
-            );
+        var servers = listed.ConvertAll(server =>
+            server with
+            {
+                Member = members.Where(server.IsNamed).Cast<InstanceKey?>().FirstOrDefault(),
+            }
+        );
         if (servers.TrueForAll(server => server.Member is not null))
         {
             return servers;
@@ -126,7 +156,9 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
 
         var unnamed = members.Where(member => !servers.Exists(server => server.Member == member));
         var resolved = await Task.WhenAll(
-            unnamed.Select(async member => (Key: member, Addresses: await ResolveAsync(member.Host, cancellationToken)))
+            unnamed.Select(async member =>
+                (Key: member, Addresses: await RouterSocket.ResolveAsync(member.Host, cancellationToken))
+            )
         );
         return servers.ConvertAll(server => server with { Member = server.Member ?? FindByAddress(server) });
 
@@ -137,48 +169,35 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
                 .FirstOrDefault();
     }
 
-    private static async Task<string[]> ResolveAsync(string host, CancellationToken cancellationToken)
+    // This is a last resort, because a server that is added at run time lacks the options in the configuration.
+    private async Task TryAddAsync(InstanceKey primary, CancellationToken cancellationToken)
     {
-        try
+        var addresses = await RouterSocket.ResolveAsync(primary.Host, cancellationToken);
+        if (addresses.OrderBy(candidate => candidate.Contains(':')).FirstOrDefault() is not { } address)
         {
-            var addresses = await Dns.GetHostAddressesAsync(host, cancellationToken)
-                .WaitAsync(ResolveTimeout, cancellationToken);
-            return [.. addresses.Select(address => address.ToString())];
+            return;
         }
-        catch (Exception exception) when (exception is SocketException or TimeoutException or ArgumentException)
-        {
-            return [];
-        }
+
+        var name = $"{AddedPrefix}{address.Replace(':', '-')}-{primary.Port}";
+        var add = $"add server {admin.WriterBackend}/{name} {primary with { Host = address }}";
+        var answers = await HAProxySocket.SendAsync(
+            admin,
+            ["experimental-mode on", add, ShowServers(admin.WriterBackend)],
+            cancellationToken
+        );
+
+        // Versions before 2.4 and static balancing algorithms refuse, and the server then stays missing.
+        var listed = answers is [.., ['1', '\n', ..] state] ? HAProxyServer.Parse(admin.WriterBackend, state) : [];
+        writers.AddRange(
+            listed.Where(server => server.Name == name).Select(server => server with { Member = primary })
+        );
     }
 
-    // All commands are one line, so that a manager cannot die between two of them.
     private async Task RunAsync(IEnumerable<string> commands, CancellationToken cancellationToken)
     {
-        var line = string.Join(';', commands);
-        var answer = line.Length == 0 ? "" : await SendAsync(admin, line, cancellationToken);
-        if (!string.IsNullOrWhiteSpace(answer))
+        if (await HAProxySocket.SendAsync(admin, commands, cancellationToken) is [var error, ..])
         {
-            throw new RouterException(answer.Trim().Split('\n')[0]) { IsRejection = true };
+            throw new RouterException(error.Split('\n')[0]) { IsRejection = true };
         }
-    }
-
-    private static async Task<string> SendAsync(HAProxyAdmin admin, string line, CancellationToken cancellationToken)
-    {
-        await using var stream = await RouterSocket.ConnectAsync(admin, requestTls: null, cancellationToken);
-        await stream.WriteAsync(Encoding.ASCII.GetBytes(line + "\n"), cancellationToken);
-        var answer = new StringBuilder();
-        var buffer = new byte[4096];
-        while (answer.Length < MaxAnswerBytes)
-        {
-            var read = await stream.ReadAsync(buffer, cancellationToken);
-            if (read == 0)
-            {
-                return answer.ToString();
-            }
-
-            answer.Append(Encoding.ASCII.GetString(buffer, 0, read));
-        }
-
-        throw new RouterException("its response is too long");
     }
 }

@@ -30,6 +30,9 @@ internal sealed class PgBouncerConsole(Stream stream) : IAsyncDisposable
     /// <summary>The last <see cref="ProbeAsync"/> found all of PgBouncer paused or suspended.</summary>
     public bool IsAllPaused { get; private set; }
 
+    /// <summary>Whether other processes can listen on the same port; null until that was read.</summary>
+    public bool? SharesPort { get; set; }
+
     public static async Task<PgBouncerConsole> ConnectAsync(
         PgBouncerAdmin admin,
         CancellationToken cancellationToken

@@ -70,6 +70,26 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
     // The console cannot show a configuration file without loading it.
     public bool Lacks(InstanceKey server) => false;
 
+    public string? FindFault(InstanceKey server) => null;
+
+    public async Task<RouterSetup> InspectAsync(CancellationToken cancellationToken)
+    {
+        // The setting cannot change while the process runs, so it is read once for each connection.
+        if (console.SharesPort is null)
+        {
+            var settings = await console.RunAsync(["SHOW CONFIG"], cancellationToken);
+            console.SharesPort = settings.Exists(row => row["key"] == "so_reuseport" && row["value"] is "1" or "yes");
+        }
+
+        var reachesOneOfSeveral = console.SharesPort == true && !admin.Address.StartsWith('/');
+        return new(
+            reachesOneOfSeveral
+                ? "so_reuseport is on, so other processes on this port would stay with a former primary; list each process's own Unix socket instead"
+                : null,
+            []
+        );
+    }
+
     // PAUSE answers only when the database is idle, so each further database needs a connection of its own.
     public Task HoldAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(

@@ -24,6 +24,11 @@ internal sealed record ProxySqlServer(int Hostgroup, string Host, int Port)
     /// <summary>An operator or Ham4Db has set it to <c>OFFLINE_SOFT</c>.</summary>
     public bool IsOffline { get; init; }
 
+    /// <summary>ProxySQL avoids it after connection errors.</summary>
+    public bool IsShunned { get; init; }
+
+    public bool HasZeroWeight => Settings.Contains(new("weight", "0"));
+
     /// <summary>Ham4Db did so, and may undo it.</summary>
     public bool IsSuspended { get; init; }
 
@@ -36,6 +41,7 @@ internal sealed record ProxySqlServer(int Hostgroup, string Host, int Port)
         )
         {
             IsOffline = row["status"] == "OFFLINE_SOFT",
+            IsShunned = row["status"] == "SHUNNED",
             IsSuspended = row["comment"].StartsWith(ProxySqlPlan.Mark, StringComparison.Ordinal),
             Settings = [.. row.Where(column => !Own.Contains(column.Key))],
         };

@@ -5,15 +5,21 @@ using MySqlConnector;
 namespace Ham4Db.Functions.Routing.ProxySql;
 
 /// <summary>Changes two hostgroups through ProxySQL's admin interface.</summary>
-internal sealed class ProxySqlSession(ProxySqlAdmin admin, MySqlConnection connection) : IRouterSession
+internal sealed class ProxySqlSession(ProxySqlAdmin admin, int listedNodes, MySqlConnection connection) : IRouterSession
 {
     private const uint TimeoutSeconds = 3;
 
     private static readonly TimeSpan DrainPoll = TimeSpan.FromMilliseconds(10);
 
+    private readonly Dictionary<InstanceKey, InstanceKey> _spellings = [];
     private List<ProxySqlServer> _present = [];
 
-    public static async Task<IRouterSession> OpenAsync(ProxySqlAdmin admin, CancellationToken cancellationToken)
+    public static async Task<IRouterSession> OpenAsync(
+        ProxySqlAdmin admin,
+        int listedNodes,
+        IReadOnlyList<InstanceKey> members,
+        CancellationToken cancellationToken
+    )
     {
         _ = RouterText.TryParseAddress(admin.Address, RouterText.ProxySqlPort, out var address);
         var settings = new MySqlConnectionStringBuilder
@@ -32,9 +38,9 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, MySqlConnection conne
         try
         {
             await connection.OpenAsync(cancellationToken);
-            var session = new ProxySqlSession(admin, connection);
-            var rows = await session.QueryAsync(ProxySqlPlan.Select(admin), cancellationToken);
-            session._present = rows.ConvertAll(ProxySqlServer.Of);
+            var session = new ProxySqlSession(admin, listedNodes, connection);
+            await session.ReadAsync(cancellationToken);
+            await session.LearnSpellingsAsync(members, cancellationToken);
             return session;
         }
         catch (MySqlException exception) when (IsRejection(exception))
@@ -49,9 +55,23 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, MySqlConnection conne
         }
     }
 
-    public bool WritesTo(InstanceKey server) => _present.Exists(row => row.Is(admin.WriterHostgroup, server));
+    public bool WritesTo(InstanceKey server) => FindWriter(server) is not null;
 
     public bool Lacks(InstanceKey server) => false;
+
+    public string? FindFault(InstanceKey server) =>
+        FindWriter(server) switch
+        {
+            { HasZeroWeight: true } => $"the writer {server} has weight 0",
+            { IsShunned: true } => $"the writer {server} is shunned",
+            { IsOffline: true, IsSuspended: false }
+                when _present.Count(row => row.Hostgroup == admin.WriterHostgroup) == 1 =>
+                $"the writer {server} is offline",
+            _ => null,
+        };
+
+    public Task<RouterSetup> InspectAsync(CancellationToken cancellationToken) =>
+        ProxySqlSetup.InspectAsync(admin, listedNodes, query => CountAsync(query, cancellationToken));
 
     public async Task HoldAsync(CancellationToken cancellationToken)
     {
@@ -68,30 +88,32 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, MySqlConnection conne
         }
     }
 
-    public Task PointAsync(RouteTarget target, CancellationToken cancellationToken)
+    public async Task PointAsync(RouteTarget target, CancellationToken cancellationToken)
     {
         // Query rules can send a write to a reader, so a writable replica is never added.
         var readers = Readers(true)
-            .FindAll(key =>
-                !target.Writable.Contains(key) || _present.Exists(row => row.Is(admin.ReaderHostgroup, key))
+            .Where(key =>
+                !target.Writable.Contains(key) || _present.Exists(row => row.Is(admin.ReaderHostgroup, Spell(key)))
             );
         var departed = _present
             .Select(row => target.Primary with { Host = row.Host, Port = row.Port })
             .Where(key => target.Departed.Contains(key.ToString()));
-        return RunAsync(
-            ProxySqlPlan.Make(
-                admin,
-                _present,
-                target.Primary,
-                readers,
-                target.Demoted,
-                [.. Readers(false), .. departed]
-            ),
-            cancellationToken
+        var statements = ProxySqlPlan.Make(
+            admin,
+            _present,
+            Spell(target.Primary),
+            [.. readers.Select(Spell)],
+            [.. target.Demoted.Select(Spell)],
+            [.. Readers(false).Select(Spell), .. departed]
         );
+        if (statements.Count > 0)
+        {
+            await RunAsync(statements, cancellationToken);
+            await ReadAsync(cancellationToken);
+        }
 
-        List<InstanceKey> Readers(bool isReadable) =>
-            [.. target.Readers.Where(reader => reader.Value == isReadable).Select(reader => reader.Key).Order()];
+        IEnumerable<InstanceKey> Readers(bool isReadable) =>
+            target.Readers.Where(reader => reader.Value == isReadable).Select(reader => reader.Key).Order();
     }
 
     public async Task ReleaseAsync(CancellationToken cancellationToken)
@@ -107,6 +129,57 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, MySqlConnection conne
 
     // The driver's own errors, such as a timeout, have no SQL state.
     private static bool IsRejection(MySqlException exception) => exception.SqlState is not null;
+
+    private InstanceKey Spell(InstanceKey member) => _spellings.GetValueOrDefault(member, member);
+
+    private ProxySqlServer? FindWriter(InstanceKey member) =>
+        _present.Find(row => row.Is(admin.WriterHostgroup, Spell(member)));
+
+    private async Task ReadAsync(CancellationToken cancellationToken)
+    {
+        var rows = await QueryAsync(ProxySqlPlan.Select(admin), cancellationToken);
+        _present = rows.ConvertAll(ProxySqlServer.Of);
+    }
+
+    // A row can name a member differently than the manager does, and ProxySQL may reach it only by that name.
+    private async Task LearnSpellingsAsync(IReadOnlyList<InstanceKey> members, CancellationToken cancellationToken)
+    {
+        var listed = _present
+            .Select(row => new InstanceKey(DatabaseEngine.MySql, row.Host, row.Port))
+            .Distinct()
+            .ToList();
+        var unlisted = members.Except(listed).ToList();
+        var strangers = listed.Except(members).ToList();
+        if (unlisted.Count == 0 || strangers.Count == 0)
+        {
+            return;
+        }
+
+        var hosts = unlisted.Concat(strangers).Select(key => key.Host).Distinct().ToList();
+        var resolved = await Task.WhenAll(hosts.Select(host => RouterSocket.ResolveAsync(host, cancellationToken)));
+        var addresses = hosts.Zip(resolved).ToDictionary();
+        foreach (var member in unlisted)
+        {
+            var same = strangers.Where(row =>
+                row.Port == member.Port && addresses[row.Host].Intersect(addresses[member.Host]).Any()
+            );
+            _spellings[member] = same.FirstOrDefault(member);
+        }
+    }
+
+    private async Task<int> CountAsync(string query, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var rows = await QueryAsync(query, cancellationToken);
+            return rows.Count;
+        }
+        catch (MySqlException exception) when (IsRejection(exception))
+        {
+            // An older version lacks the table, and with it the feature.
+            return 0;
+        }
+    }
 
     private async Task RunAsync(IReadOnlyList<string> statements, CancellationToken cancellationToken)
     {

@@ -42,9 +42,25 @@ public sealed record AgentReport
     /// <summary>It has suspended its server because the write lease expired.</summary>
     public bool IsSuspended { get; init; }
 
+    /// <summary>The witnesses whose agents have not confirmed the lease for 30 s, separated by spaces.</summary>
+    public string UnreachedWitnesses { get; init; } = "";
+
+    /// <summary>When its certificate expires; null unless the renewal is overdue.</summary>
+    public DateTimeOffset? CertificateExpiresAt { get; init; }
+
     /// <summary>How it speaks.</summary>
     public AgentProtocol Protocol { get; init; }
 
     /// <summary>What tells it from all others: where it listens.</summary>
     public string Id => AgentId.Of(Address, AgentPort);
+
+    /// <summary>The report without what changes with the role of its server.</summary>
+    public AgentReport WithoutLease() =>
+        this with
+        {
+            SelfFencingSeconds = 0,
+            LeaseWitnesses = null,
+            UnreachedWitnesses = "",
+            IsSuspended = false,
+        };
 }

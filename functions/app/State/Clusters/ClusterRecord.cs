@@ -34,6 +34,9 @@ public sealed record ClusterRecord : StoredRecord
     /// <summary>The periodic checks of connections and privileges that failed.</summary>
     public IReadOnlyList<CheckLine> FailedChecks { get; init; } = [];
 
+    /// <summary>The members to which a router could not send writes.</summary>
+    public IReadOnlyList<InstanceKey> Unroutable { get; init; } = [];
+
     /// <summary>The inspections of the members that have live agents; null if the row's writer did not look.</summary>
     public IReadOnlyList<ServerSetup>? Setups { get; init; }
 }

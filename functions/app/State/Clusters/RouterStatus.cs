@@ -8,6 +8,12 @@ public sealed record RouterStatus(string Id, long Revision) : StoredRecord
     /// <summary>What is wrong with it; empty for nothing.</summary>
     public string Problem { get; init; } = "";
 
+    /// <summary>It sends writes nowhere, so its clients cannot commit.</summary>
+    public bool HasNoWriter { get; init; }
+
+    /// <summary>What in its setup could do harm in a change of primary; empty for nothing.</summary>
+    public string Warning { get; init; } = "";
+
     /// <summary>The members that its configuration lacks or makes unusable, separated by spaces.</summary>
     public string Missing { get; init; } = "";
 

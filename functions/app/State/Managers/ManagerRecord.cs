@@ -13,6 +13,12 @@ public sealed record ManagerRecord(string Name, string Address, long Beat, DateT
     /// <summary>Its version.</summary>
     public string Version { get; init; } = "";
 
+    /// <summary>How many managers were running at this sign of life, itself included; 0 from an earlier release.</summary>
+    public int Running { get; init; }
+
+    /// <summary>Its certificates whose renewal is overdue.</summary>
+    public IReadOnlyList<ExpiringCertificate> ExpiringCertificates { get; init; } = [];
+
     /// <summary>Shards of which it can reach nothing, and that others are to probe if they can.</summary>
     public IReadOnlyList<int> OutOfReach { get; init; } = [];
 

@@ -82,6 +82,12 @@ public sealed record RecoveryRecord : StoredRecord
     /// <summary>Who acknowledged it; null while nobody has.</summary>
     public Acknowledgement? Acknowledgement { get; init; }
 
+    /// <summary>Whether an operator has yet to take note of it. Whoever requested a successful switchover knows of it.</summary>
+    public bool AwaitsAcknowledgment() =>
+        EndedAt is not null
+        && Acknowledgement is null
+        && (Kind, Result) != (RecoveryKind.PlannedTakeover, RecoveryResult.Succeeded);
+
     /// <summary>Error of a recovery that its process left open for good.</summary>
     internal const string Abandoned = "It was left open: nobody works on it any more. How far it came is in its steps.";
 

@@ -43,6 +43,8 @@ internal static class RejoinCommand
             rejoin.Discarded switch
             {
                 null => $"Whether [bold]{instance}[/] has errant transactions is unknown.",
+                // The last probe knows less than the agent, whose finding follows.
+                "" when rejoin.Problem.Length > 0 => $"[bold]{instance}[/] has not rejoined.",
                 "" => $"[bold]{instance}[/] has no known errant transactions.",
                 var alone => $"[bold]{instance}[/] has errant transactions: [yellow]{SafeText.Markup(alone)}[/]",
             }

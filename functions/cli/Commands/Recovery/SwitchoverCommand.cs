@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Ham4Db.Cli.Client;
+using Ham4Db.Cli.Rendering;
 
 namespace Ham4Db.Cli.Commands;
 
@@ -72,7 +73,7 @@ internal static class SwitchoverCommand
         return detail.Members.Any(member => member.Key == address)
             ? throw new CliException(
                 ExitCodes.Refused,
-                $"{hint} is not the primary. To promote it, run 'ham4db switchover {cluster.Alias} --to {hint}'."
+                $"{hint} is not the primary. To promote it, run 'ham4db switchover {StatusView.NameInCommands(cluster, [cluster])} --to {hint}'."
             )
             : null;
     }

@@ -66,6 +66,12 @@ export interface components {
             managers?: null | number;
             /** @description Requests the write lease. */
             lease?: components["schemas"]["LeaseBody"] | null;
+            /** @description The agent has yet to prove its server, and asks for a description of the one at its address. */
+            needsServer?: null | boolean;
+            /** @description Why the agent's server is not the one at its address. Such a heartbeat registers nothing. */
+            identityProblem?: null | string;
+            /** @description When the agent's certificate expires, if its renewal is overdue. */
+            certificateExpiresAt?: null | string;
         };
         /**
          * @description How an agent speaks.
@@ -1083,6 +1089,8 @@ export interface components {
             warning: null | string;
             /** @description The terms of the write lease; null unless it was requested. */
             lease: components["schemas"]["LeaseTerms"] | null;
+            /** @description The server at the agent's address; null unless it was requested and has just responded. */
+            server: components["schemas"]["NamedServer"] | null;
         };
         /** @description An instance as the history of its cluster keeps it: where it stood, and no figure that changes all the time. */
         HistoricInstance: {
@@ -1452,6 +1460,10 @@ export interface components {
             witnesses: null | string[];
             /** @description The lease expired, and the agent has suspended the server. */
             isSuspended: null | boolean;
+            /** @description The witnesses whose agents have missed a renewal. The manager asks those replicas instead. */
+            late?: null | string[];
+            /** @description The witnesses whose agents have been silent for 30 s. */
+            unreached?: null | string[];
         };
         /** @description A replica whose agent can renew its primary's write lease. */
         LeaseReplica: {
@@ -1461,6 +1473,8 @@ export interface components {
             agent: string;
             /** @description The promotion gate counts it, and its agent sends heartbeats. */
             counts: boolean;
+            /** @description When this manager last saw it connected to the primary; null if it has not looked. */
+            confirmedMillisecondsAgo?: null | number;
         };
         /** @description The answer to an agent's request for its server's write lease. */
         LeaseTerms: {
@@ -1529,6 +1543,21 @@ export interface components {
              */
             endsAt: string;
         };
+        /** @description A manager, and whether it is running. */
+        ManagerStateView: {
+            /** @description Its name. A manager that shares its store has another one after each start. */
+            name: string;
+            /** @description Where it serves. */
+            address: string;
+            /** @description It has been silent for 30 s without having stopped, and no other manager has replaced it. */
+            isMissing: boolean;
+            /** @description It does what is to be done once, such as delivering webhooks. */
+            isLead: boolean;
+            /** @description Its version. */
+            version: string;
+            /** @description Its last sign of life (UTC, by its own clock). */
+            seenAt: string;
+        };
         /** @description A manager that shares the store with others. */
         ManagerView: {
             /** @description Its name; it has another one after each start. */
@@ -1546,6 +1575,19 @@ export interface components {
             startedAt: string;
             /** @description It could not reach some databases lately, and left them to others. */
             seesLess: boolean;
+        };
+        /** @description What the server at an agent's address has reported. The agent compares its own server with it. */
+        NamedServer: {
+            /** @description Its system identifier or server UUID; empty if it has none. */
+            identifier: string;
+            /** @description Its server_id; 0 if it has none. */
+            serverNumber: number;
+            /** @description Its data directory; empty if that is unknown. */
+            dataFolder: string;
+            /** @description When its process started; null if that is unknown. */
+            startedAtUnixMicroseconds: null | number;
+            /** @description How long ago the server may have said so. */
+            maxAgeSeconds: number;
         };
         /** @description Who the caller is, and what they may do. */
         MeView: {

@@ -47,6 +47,26 @@ public sealed class OidcTests : IAsyncLifetime
         Assert.Equal(("alice@example.com", AccessRole.Operator), (identity.Name, identity.RoleEverywhere));
     }
 
+    [Theory]
+    [InlineData("realm_access.roles", "Viewer")]
+    [InlineData("resource_access.ham4db.example.roles", "Admin")]
+    [InlineData("https://example.com/roles", "Operator")]
+    [InlineData("resource_access.other.roles", "None")]
+    public async Task Roles_can_be_nested(string claim, string expected)
+    {
+        _options = _options with { OidcRolesClaim = claim };
+        var token = _provider.Token(
+            claims:
+            [
+                ("realm_access", System.Text.Json.JsonElement.Parse("""{"roles":["viewer"]}""")),
+                ("resource_access", System.Text.Json.JsonElement.Parse("""{"ham4db.example":{"roles":["admin"]}}""")),
+                ("https://example.com/roles", "operator"),
+            ]
+        );
+
+        Assert.Equal(expected, $"{(await AskAsync(token)).Identity!.HighestRole}");
+    }
+
     [Fact]
     public async Task Without_a_role_it_may_nothing()
     {

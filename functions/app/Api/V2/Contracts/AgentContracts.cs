@@ -84,6 +84,9 @@ internal sealed record AgentView(
 /// <param name="SelfFencingSeconds">The longest time until a primary that was cut off accepts no write; 0 where it does not fence itself.</param>
 /// <param name="Managers">How many manager addresses the agent sends heartbeats to.</param>
 /// <param name="Lease">Requests the write lease.</param>
+/// <param name="NeedsServer">The agent has yet to prove its server, and asks for a description of the one at its address.</param>
+/// <param name="IdentityProblem">Why the agent's server is not the one at its address. Such a heartbeat registers nothing.</param>
+/// <param name="CertificateExpiresAt">When the agent's certificate expires, if its renewal is overdue.</param>
 internal sealed record AgentBody(
     string? Engine,
     string? Address,
@@ -96,16 +99,27 @@ internal sealed record AgentBody(
     double? IntervalSeconds,
     double? SelfFencingSeconds,
     int? Managers = null,
-    LeaseBody? Lease = null
+    LeaseBody? Lease = null,
+    bool? NeedsServer = null,
+    string? IdentityProblem = null,
+    DateTimeOffset? CertificateExpiresAt = null
 );
 
 /// <summary>An agent's request for its server's write lease.</summary>
 /// <param name="Witnesses">The replicas that renew the lease.</param>
 /// <param name="IsSuspended">The lease expired, and the agent has suspended the server.</param>
-internal sealed record LeaseBody(IReadOnlyList<string>? Witnesses, bool? IsSuspended);
+/// <param name="Late">The witnesses whose agents have missed a renewal. The manager asks those replicas instead.</param>
+/// <param name="Unreached">The witnesses whose agents have been silent for 30 s.</param>
+internal sealed record LeaseBody(
+    IReadOnlyList<string>? Witnesses,
+    bool? IsSuspended,
+    IReadOnlyList<string>? Late = null,
+    IReadOnlyList<string>? Unreached = null
+);
 
 /// <summary>The answer to a heartbeat.</summary>
 /// <param name="Id">The agent.</param>
 /// <param name="Warning">What puts its cluster in danger, in words; null for nothing.</param>
 /// <param name="Lease">The terms of the write lease; null unless it was requested.</param>
-internal sealed record HeartbeatView(string Id, string? Warning, LeaseTerms? Lease);
+/// <param name="Server">The server at the agent's address; null unless it was requested and has just responded.</param>
+internal sealed record HeartbeatView(string Id, string? Warning, LeaseTerms? Lease, NamedServer? Server);

@@ -71,3 +71,19 @@ internal sealed record ManagerView(
     DateTimeOffset StartedAt,
     bool SeesLess
 );
+
+/// <summary>A manager, and whether it is running.</summary>
+/// <param name="Name">Its name. A manager that shares its store has another one after each start.</param>
+/// <param name="Address">Where it serves.</param>
+/// <param name="IsMissing">It has been silent for 30 s without having stopped, and no other manager has replaced it.</param>
+/// <param name="IsLead">It does what is to be done once, such as delivering webhooks.</param>
+/// <param name="Version">Its version.</param>
+/// <param name="SeenAt">Its last sign of life (UTC, by its own clock).</param>
+internal sealed record ManagerStateView(
+    string Name,
+    string Address,
+    bool IsMissing,
+    bool IsLead,
+    string Version,
+    DateTimeOffset SeenAt
+);

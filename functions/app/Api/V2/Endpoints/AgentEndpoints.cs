@@ -18,6 +18,7 @@ internal sealed class AgentEndpoints(
     AgentDirectory directory,
     AgentWarnings warnings,
     WriteLeases leases,
+    AgentMatching matching,
     AgentDetails details,
     FleetLookup lookup,
     FleetReader reader,
@@ -105,15 +106,40 @@ internal sealed class AgentEndpoints(
             SelfFencingSeconds = body.SelfFencingSeconds ?? 0,
             Managers = body.Managers ?? 0,
             IsSuspended = body.Lease?.IsSuspended ?? false,
+            UnreachedWitnesses = string.Join(' ', body.Lease?.Unreached ?? []),
+            CertificateExpiresAt = body.CertificateExpiresAt,
         };
-        var terms = body.Lease is null ? null : await leases.DecideAsync(report, cancellationToken);
-        report = report with { LeaseWitnesses = terms?.KeptOf(body.Lease?.Witnesses ?? []) };
+        var answer = body.IdentityProblem is { Length: > 0 } problem
+            ? Disown(report, problem)
+            : await AcceptAsync(report, body.Lease, context, cancellationToken);
+        var server =
+            body.NeedsServer == true
+                ? await matching.NameServerAsync(
+                    directory.Find(report.Id)?.Instance ?? new(report.Engine, report.Address, report.Port.Value),
+                    cancellationToken
+                )
+                : null;
+        return TypedResults.Json(answer with { Server = server }, V2Json.Options);
+    }
+
+    private HeartbeatView Disown(AgentReport report, string problem)
+    {
+        registration.Refuse(report, problem);
+        return new(report.Id, Warning: null, WriteLeases.NotPrimary, Server: null);
+    }
+
+    private async Task<HeartbeatView> AcceptAsync(
+        AgentReport report,
+        LeaseBody? lease,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var terms = lease is null ? null : await leases.DecideAsync(report, lease.Late ?? [], cancellationToken);
+        report = report with { LeaseWitnesses = terms?.KeptOf(lease?.Witnesses ?? []) };
         var agent = await registration.RegisterAsync(report, context, cancellationToken);
         var unmatched = await registration.WarnIfUnmatchedAsync(agent, cancellationToken);
-        return TypedResults.Json(
-            new HeartbeatView(agent.Report.Id, warnings.SelfFencing(agent.Report) ?? unmatched, terms),
-            V2Json.Options
-        );
+        return new(agent.Report.Id, warnings.SelfFencing(agent.Report) ?? unmatched, terms, Server: null);
     }
 
     private async Task<IResult> ForgetAsync(string agent, HttpContext context, CancellationToken cancellationToken)

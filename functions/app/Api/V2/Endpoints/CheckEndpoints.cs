@@ -25,6 +25,7 @@ internal sealed class CheckEndpoints(
     TopologyReader topologies,
     AccessChecks access,
     AgentChecks agents,
+    OwnParts parts,
     SetupInspection inspection,
     ReplicationCredentialSource credentials,
     AllowList allowed,
@@ -52,9 +53,11 @@ internal sealed class CheckEndpoints(
             : StoredHealth.HoldOf(view, global);
         var gate = Policies.ForGate(options, topology, isWithoutStore: store.DetachedSince is not null);
 
+        var unroutable = await RouterFindings.FindUnroutableAsync(store, options, topology, cancellationToken);
+        var policy = Policies.ForRecovery(options, topology) with { Unroutable = unroutable };
         List<CheckLine> lines =
         [
-            .. FailoverReadiness.Check(topology, Policies.ForRecovery(options, topology), gate, hold),
+            .. FailoverReadiness.Check(topology, policy, gate, hold),
             .. DisallowedStandbys.Check(topology, allowed, options),
             .. HookCatalog.Check(options),
             .. view.Record.FailedChecks.Where(line => line.Topic == CheckTopic.Disk),
@@ -64,7 +67,9 @@ internal sealed class CheckEndpoints(
         );
         lines.AddRange(members.OfType<CheckLine>());
         lines.AddRange(await agents.CheckAsync(topology, view.Record.Alias, cancellationToken));
+        lines.AddRange(parts.Check(topology));
         lines.AddRange(await RouterFindings.ReadAsync(store, options, record.ClusterId, cancellationToken));
+        lines.AddRange(await RouterFindings.ReadWarningsAsync(store, options, record.ClusterId, cancellationToken));
         if (!string.Equals(login, "false", StringComparison.OrdinalIgnoreCase))
         {
             lines.AddRange(await CheckLoginsAsync(topology, cancellationToken));

@@ -99,6 +99,11 @@ internal sealed class DesiredStateEndpoints(
             throw OperationException.Invalid("Give whenTooFew (block or degrade), and either acknowledgers or adopt.");
         }
 
+        if (body.WhenTooFew is { } policy && !Enum.IsDefined(policy))
+        {
+            throw OperationException.Invalid("whenTooFew must be block or degrade.");
+        }
+
         if (topology.Primary is not { } primary || (body.Adopt == true && !primary.IsLastCheckValid))
         {
             throw OperationException.Refused("The cluster has no reachable primary.");

@@ -171,5 +171,7 @@ internal sealed class RebuildEndpoints(
     private Task<InstanceKey> ParseAsync(string? address, DatabaseEngine engine, CancellationToken cancellationToken) =>
         InstanceKey.TryParse(address, engine, engines.For(engine).DefaultPort, out var key)
             ? lookup.ExactAsync(key.Host, $"{key.Port}", engine, cancellationToken)
-            : throw OperationException.Invalid($"'{address}' is not an address; use host:port.");
+            : throw OperationException.Invalid(
+                $"'{Ham4Db.Agents.AgentFailures.Clean(address ?? "")}' is not an address; use host:port."
+            );
 }

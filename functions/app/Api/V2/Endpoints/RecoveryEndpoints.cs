@@ -89,7 +89,7 @@ internal sealed class RecoveryEndpoints(
             .Where(r =>
                 (id is null || r.ClusterId == id)
                 && seen?.Contains(r.ClusterId) != false
-                && (!isOpen || r is { Acknowledgement: null, EndedAt: not null })
+                && (!isOpen || r.AwaitsAcknowledgment())
             );
         return await Listing.OfAsync(context, rows, recovery => recovery, cancellationToken);
     }

@@ -1,0 +1,32 @@
+namespace Ham4Db.Core.Model;
+
+/// <summary>Tells a dead agent from a dead server where the manager sees the server only through its agent.</summary>
+public static class AgentAbsence
+{
+    /// <summary>Whether the port of an openGauss member's agent is closed, while the other members see its server run.</summary>
+    public static bool RunsWithoutAgent(this ClusterTopology topology, ClusterMember member)
+    {
+        if (
+            member
+            is not {
+                Key.Engine: DatabaseEngine.OpenGauss,
+                IsLastCheckValid: false,
+                RefusesConnections: true,
+                IsKnownDown: false,
+                IsDemoted: false
+            }
+        )
+        {
+            return false;
+        }
+
+        var hasReceiver = topology
+            .ReplicasOf(member.Key)
+            .Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true });
+        return hasReceiver
+            || (
+                topology.SourceOf(member.Key) is { IsLastCheckValid: true } source
+                && source.Snapshot.Replicas.Contains(member.Key)
+            );
+    }
+}

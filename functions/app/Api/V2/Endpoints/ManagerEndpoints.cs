@@ -1,0 +1,65 @@
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Monitoring.Shards;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Managers;
+using Ham4Db.Functions.Store;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace Ham4Db.Functions.Api.V2.Endpoints;
+
+/// <summary>Lists the managers, and forgets one that will not return.</summary>
+internal sealed class ManagerEndpoints(ManagerHeartbeats managers, Leadership lead, FleetStore store, Audit audit)
+    : IEndpointGroup
+{
+    public void Map(RouteGroupBuilder group)
+    {
+        group
+            .MapGet("/managers", List)
+            .Named("ListManagers", "The running managers, and those that are missing without having stopped.");
+        group
+            .MapDelete("/managers/{name}", ForgetAsync)
+            .Named("ForgetManager", "Forgets a missing manager.", new() { Status = 204 });
+    }
+
+    private JsonHttpResult<IReadOnlyList<ManagerStateView>> List() =>
+        TypedResults.Json<IReadOnlyList<ManagerStateView>>(
+            [
+                .. Running().Select(manager => Describe(manager, isMissing: false)),
+                .. managers.Missing.Select(manager => Describe(manager, isMissing: true)),
+            ],
+            V2Json.Options
+        );
+
+    private IReadOnlyList<ManagerRecord> Running() =>
+        managers.IsShared ? managers.Living : [managers.Describe() with { Name = managers.ProcessName }];
+
+    private ManagerStateView Describe(ManagerRecord manager, bool isMissing) =>
+        new(
+            manager.Name,
+            manager.Address,
+            isMissing,
+            !managers.IsShared || manager.Name == lead.Holder?.Name,
+            manager.Version,
+            manager.At
+        );
+
+    private async Task<IResult> ForgetAsync(string name, HttpContext context, CancellationToken cancellationToken)
+    {
+        var manager = managers.Missing.FirstOrDefault(missing => missing.Name == name)
+            ?? throw OperationException.NotFound($"No manager named {name} is missing.");
+        await store.Managers.RemoveAsync(manager.Name, cancellationToken);
+        await audit.WriteAsync(
+            "forget-manager",
+            "",
+            null,
+            context.Caller(),
+            $"The manager at {manager.Address} was forgotten."
+        );
+        return TypedResults.NoContent();
+    }
+}

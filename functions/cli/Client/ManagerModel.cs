@@ -1,0 +1,11 @@
+namespace Ham4Db.Cli.Client;
+
+/// <summary>A running or missing manager.</summary>
+internal sealed record ManagerModel(
+    string Name,
+    string Address,
+    bool IsMissing,
+    bool IsLead,
+    string Version,
+    DateTimeOffset SeenAt
+);

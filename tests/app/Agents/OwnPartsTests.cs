@@ -1,0 +1,90 @@
+using System.Text.Json.Nodes;
+using Ham4Db.Core.Model;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.Tests.Api.Fixtures;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Ham4Db.Functions.Tests.Agents;
+
+/// <summary>What is wrong with an agent becomes a finding of its cluster.</summary>
+public sealed class OwnPartsTests
+{
+    [Theory]
+    [InlineData("identityProblem", "\"It has another server.\"", "It has another server.")]
+    [InlineData("certificateExpiresAt", "\"2030-01-02T00:00:00Z\"", "valid only until 2030-01-02")]
+    [InlineData("lease", """{"unreached":["10.0.1.2:3306"]}""", "Open 10.0.1.2:15001")]
+    public async Task An_agent_reports_it(string member, string value, string expected)
+    {
+        await using var host = await ApiHost.StartAsync();
+        var keys = await AddClusterAsync(host);
+        var parts = host.Service<OwnParts>();
+        Assert.Empty(await CheckAsync(host, parts));
+
+        await BeatAsync(host, keys[0], body => body[member] = JsonNode.Parse(value));
+
+        Assert.Contains(expected, Assert.Single(await CheckAsync(host, parts)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_agent_with_another_server_gets_no_lease_and_does_not_replace_the_real_one()
+    {
+        await using var host = await ApiHost.StartAsync();
+        var keys = await AddClusterAsync(host);
+
+        var answer = await BeatAsync(host, keys[0], body =>
+        {
+            body["nodeName"] = "copy";
+            body["lease"] = new JsonObject();
+            body["identityProblem"] = "It has another server.";
+        });
+
+        var listed = await host.GetAsync("/api/v2/agents/10.0.1.1:15000");
+        Assert.Equal("notPrimary", answer.Raw.GetProperty("lease").GetProperty("verdict").GetString());
+        Assert.Equal("db1", listed.Raw.GetProperty("nodeName").GetString());
+        Assert.Contains("It has another server.", listed.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_lost_agent_is_a_finding_unless_its_server_is_down_too()
+    {
+        await using var host = await ApiHost.StartAsync();
+        var keys = await AddClusterAsync(host);
+        await host.KillAsync(keys[2]);
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var parts = ActivatorUtilities.CreateInstance<OwnParts>(host.Services, time);
+
+        time.Advance(TimeSpan.FromMinutes(2));
+
+        var lost = await CheckAsync(host, parts);
+        Assert.Equal(2, lost.Count);
+        Assert.StartsWith("The agent of 10.0.1.1:3306 sends no heartbeats.", lost[0], StringComparison.Ordinal);
+    }
+
+    private static async Task<IReadOnlyList<InstanceKey>> AddClusterAsync(ApiHost host)
+    {
+        var keys = await host.AddClusterAsync("10.0.1.", alias: "shop");
+        foreach (var key in keys)
+        {
+            await BeatAsync(host, key, _ => { });
+        }
+
+        return keys;
+    }
+
+    private static Task<ApiReply> BeatAsync(ApiHost host, InstanceKey key, Action<JsonObject> change) =>
+        host.BeatAsync(body =>
+        {
+            (body["engine"], body["address"], body["port"]) = ("mysql", key.Host, key.Port);
+            change(body);
+        });
+
+    private static async Task<List<string>> CheckAsync(ApiHost host, OwnParts parts)
+    {
+        var directory = await host.Store.Directory.GetAsync(ApiHost.Cancellation);
+        var topology = await host.Service<TopologyReader>()
+            .ReadAsync(directory.First().ClusterId, ApiHost.Cancellation);
+        return [.. parts.Check(topology).Select(line => line.Description)];
+    }
+}
