@@ -55,6 +55,9 @@ public sealed class OpenGaussEngine : IDatabaseEngine
     public bool FenceStops => true;
 
     /// <inheritdoc/>
+    public TimeSpan ShortestTimeout => _options.AnswerTimeout;
+
+    /// <inheritdoc/>
     public IStandbyRebuilder SetBack { get; }
 
     /// <inheritdoc/>

@@ -54,6 +54,9 @@ public interface IDatabaseEngine
     /// <summary>Whether a fence stops the server hard and keeps it from being a primary, rather than makes it read-only. It is down then until it has rejoined as a standby or is made writable again.</summary>
     bool FenceStops => false;
 
+    /// <summary>How long the engine waits for a ping, even if the caller allows less.</summary>
+    TimeSpan ShortestTimeout => TimeSpan.Zero;
+
     /// <summary>Opens a connection of its own for a series of changes.</summary>
     /// <exception cref="InstanceUnreachableException">The instance cannot be reached or refuses us.</exception>
     Task<IInstanceSession> OpenSessionAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken);

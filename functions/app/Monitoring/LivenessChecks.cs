@@ -73,6 +73,9 @@ public sealed class LivenessChecks(
         {
             var (asked, since) = (time.GetSteadyNow(), time.GetUtcNow());
             var timeout = instance.Member.Allow(FailureConfirmation.PingTimeout);
+
+            // An engine that waits longer than it was asked to must not look like a stall of this process.
+            timeout = timeout > engine.ShortestTimeout ? timeout : engine.ShortestTimeout;
             var answer = await engine.PingAsync(instance.Key, timeout, cancellationToken);
             var took = time.GetSteadyNow() - asked;
             metrics.Asked(answer.IsAlive, took);
