@@ -144,8 +144,9 @@ internal sealed class LeaseGuard(
             return;
         }
 
-        // The fence must not depend on the agent's login, which a full server refuses.
-        if (lease.IsGranted)
+        // The fence must not depend on the agent's login, which a full server refuses. A grant can outlast the process
+        // that it was meant for, so it says nothing about one that was started as a standby.
+        if (lease.IsGranted && !(database.CanDemote && database.StartsReadOnly(server.Pid)))
         {
             lease.Change(state => state with { WriterPid = server.Pid });
         }
