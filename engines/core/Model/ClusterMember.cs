@@ -58,6 +58,10 @@ public sealed record ClusterMember : StoredRecord
     [JsonIgnore]
     public bool HoldsTerm { get; init; }
 
+    /// <summary>The term names another server, and no probe has reached this one since that promotion.</summary>
+    [JsonIgnore]
+    public bool PredatesTerm { get; init; }
+
     /// <summary>It is the primary of a protected term, so each of its commits has waited for a replica.</summary>
     [JsonIgnore]
     public bool HoldsProtectedTerm { get; init; }

@@ -44,7 +44,7 @@ public sealed record RecoveryPolicy
 
     /// <summary>Members to which a router could not send writes.</summary>
     [JsonIgnore]
-public IReadOnlyCollection<InstanceKey> Unroutable { get; init; } = [];
+    public IReadOnlyCollection<InstanceKey> Unroutable { get; init; } = [];
 
     /// <summary>Standbys that were found with the log of a returned primary over their own, before they were cut off from it.</summary>
     public IReadOnlySet<InstanceKey> Overwritten { get; init; } = new HashSet<InstanceKey>();

@@ -293,6 +293,7 @@ public sealed class TopologyReader(
             IsRebuilding = isRebuilding,
             IsDonor = state.IsDonor(member.Key),
             HoldsTerm = state.Term?.Key == member.Key,
+            PredatesTerm = state.Term is { } latest && latest.Key != member.Key && !latest.Precedes(member),
             HoldsProtectedTerm = state.Term is { IsProtected: true } term && term.Key == member.Key,
             HasDeparted = state.Desired.Find(member.Key) is { HasDeparted: true },
             InMaintenance = isRebuilding || state.Maintenance.GetValueOrDefault(row)?.IsActive(now) == true,

@@ -35,6 +35,14 @@ public sealed class PromotionGateTests
     }
 
     [Fact]
+    public void A_primary_that_was_replaced_and_not_seen_since_is_not_replaced_again()
+    {
+        var fleet = Failed(2).Member([1], member => member with { PredatesTerm = true });
+
+        Assert.Equal(BlockerCode.DataLoss, Check(fleet, Killed)?.Code);
+    }
+
+    [Fact]
     public void A_refusal_names_the_missing_witnesses_and_the_override()
     {
         var reason = Check(Failed(3).Invalid(2, 3), Killed)!.Reason;

@@ -23,7 +23,8 @@ public static class PromotionGate
         PrimaryOutage outage,
         GatePolicy policy
     ) =>
-        CheckWitnesses(topology, primary, outage, policy)
+        CheckTerm(primary)
+        ?? CheckWitnesses(topology, primary, outage, policy)
         ?? CheckWriters(topology, primary)
         ?? CheckStore(topology, primary, policy)
         ?? CheckFleet(primary, outage, policy)
@@ -93,6 +94,15 @@ public static class PromotionGate
     public static bool NeedsReplicasToCommit(ClusterMember primary, PrimaryOutage outage) =>
         primary.Snapshot.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout
         && AlwaysWaited(primary, outage);
+
+    // A successor that is restored from an older backup follows its predecessor again, but lacks its own commits.
+    private static PlanBlocker? CheckTerm(ClusterMember primary) =>
+        primary.PredatesTerm
+            ? new(
+                BlockerCode.DataLoss,
+                $"{primary.Key} has been replaced before, and its replicas may lack the commits of its successor. {Override(primary)}"
+            )
+            : null;
 
     private static PlanBlocker? CheckWitnesses(
         ClusterTopology topology,

@@ -189,6 +189,12 @@ public sealed class PromoteCandidate(
         var snapshot = await candidate.Session.ProbeAsync(cancellationToken);
         await checking;
 
+        // A restart can discard what the candidate had received, and with it the proof on which the plan rests.
+        if (!wasBegun && HasRestarted(snapshot, input.Plan!))
+        {
+            throw new InstanceOperationException($"{candidate.Key} has restarted since the plan was made.");
+        }
+
         // A candidate without a source has caught up already, in a run whose process died while it promoted.
         if (snapshot.IsReplica)
         {
@@ -313,6 +319,9 @@ public sealed class PromoteCandidate(
         );
         return state;
     }
+
+    private static bool HasRestarted(InstanceSnapshot candidate, RecoveryPlan plan) =>
+        plan.CandidateStartedAt is { } planned && candidate.StartedAt is { } started && started != planned;
 
     private static RecoverySupersededException KeepsRole(InstanceKey old) =>
         new($"{old} responds again and has every transaction, so it keeps its role; no replica was promoted.");
