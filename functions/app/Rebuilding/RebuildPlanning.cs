@@ -242,7 +242,7 @@ public sealed class RebuildPlanning(
             .Donors(topology, topology.Primary!, key)
             .Select(member => member.Snapshot)
             .Where(donor =>
-                donor.Key == (request.Donor ?? donor.Key) && donor.MajorVersion == (server ?? donor).MajorVersion
+                donor.Key == (request.Donor ?? donor.Key) && CopyCompatibility.Allows(donor, server ?? donor)
             )
             .ToList();
         if (donors.Count == 0)
@@ -251,7 +251,7 @@ public sealed class RebuildPlanning(
             {
                 Refusals =
                 [
-                    $"The donor must be the primary or a healthy direct replica, with the same major version as {key}.",
+                    $"The donor must be the primary or a healthy direct replica, with the same major version as {key}. Before MySQL 8.0.37, the patch release must be the same too.",
                 ],
             };
         }
