@@ -1,7 +1,9 @@
+using System.Diagnostics.Metrics;
 using Ham4Db.Functions.Instrumentation;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
+using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 
 namespace Ham4Db.Functions.Telemetry;
@@ -9,6 +11,10 @@ namespace Ham4Db.Functions.Telemetry;
 /// <summary>Exports metrics and spans over OTLP. All about it is set by OpenTelemetry's own variables (OTEL_…), as for any other program.</summary>
 public static class OpenTelemetryExport
 {
+    private const int MostFleetSeries = 30_000;
+
+    private static readonly string[] FleetPrefixes = ["ham4db_instance_", "ham4db_cluster_"];
+
     private static readonly string[] Endpoints =
     [
         "OTEL_EXPORTER_OTLP_ENDPOINT",
@@ -47,7 +53,13 @@ public static class OpenTelemetryExport
                     resource.AddService("ham4db", serviceVersion: Instruments.Version);
                 }
             })
-            .WithMetrics(metrics => metrics.AddMeter(Instruments.Name))
+            .WithMetrics(metrics => metrics.AddMeter(Instruments.Name).AddView(LimitOf))
             .WithTracing(traces => traces.AddSource(Instruments.Name));
     }
+
+    // The SDK merges all series beyond 2,000, and reserves memory up to the limit, so only the fleet's gauges get more.
+    private static MetricStreamConfiguration? LimitOf(Instrument instrument) =>
+        Array.Exists(FleetPrefixes, prefix => instrument.Name.StartsWith(prefix, StringComparison.Ordinal))
+            ? new MetricStreamConfiguration { CardinalityLimit = MostFleetSeries }
+            : null;
 }
