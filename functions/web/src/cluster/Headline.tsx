@@ -50,7 +50,8 @@ export function Headline({ detail: { cluster, state: { activeRecovery: active, l
     if (cluster.isStale) return t('headline.stale');
     if (failure && (!hold || hold.cause === 'unacknowledged')) return t('answer.heldBack', { reason: say(failure) });
     if (answer) return answerText(answer, i18n);
-    if (needsPerson) return block ? t('answer.heldBack', { reason: say(block.reason) }) : t('answer.none');
+    if (needsPerson && block) return t('answer.heldBack', { reason: say(block.reason) });
+    if (needsPerson) return t(worst.finding.code.startsWith('unreachablePrimary') ? 'answer.undecided' : 'answer.none');
     return outlookText(cluster, i18n);
   }
 

@@ -55,6 +55,7 @@ export const findings = {
   'answer.runs': 'A recovery is running.',
   'answer.begins': 'Automatic recovery is starting.',
   'answer.heldBack': 'Not recovered: {reason}',
+  'answer.undecided': 'The primary may still be running. It counts as failed once its replicas no longer hear from it.',
   'answer.none': 'This finding has no automatic recovery; an operator must resolve it.',
   'answer.recover': 'Recover now …',
   'cluster.stale': 'Not monitored since {time}',

@@ -56,6 +56,7 @@ export const findingsZhCN: Record<keyof typeof findings, string> = {
   'answer.runs': '正在恢复。',
   'answer.begins': '恢复会自动开始。',
   'answer.heldBack': '未执行恢复：{reason}',
+  'answer.undecided': '主库可能仍在运行。当从库也收不到它的消息时，才会判定其故障。',
   'answer.none': '此问题无法自动恢复，需要人工处理。',
   'answer.recover': '立即恢复……',
   'cluster.stale': '自 {time} 起未监控',
