@@ -38,6 +38,12 @@ public sealed class ManualTests
         await host.ExpectAsync(switchover, _tutorial.After(switchover));
         await host.UntilAsync("ham4db check shop", "shop: pass … db1:3306 would be promoted. …");
 
+        // A reader is slower than the new primary's first probe. Before that probe, a loss cannot be ruled out.
+        await host.UntilAsync(
+            "curl -s $HAM4DB_API/api/instance/$(tr : / <<< db2:3306) | jq .SemiSyncMasterStatus",
+            "true"
+        );
+
         topology.Servers[1].Kill();
         await UntilRoutedAsync(host, "db1");
         await FollowAsync(host, "order\n    ham4db status");
