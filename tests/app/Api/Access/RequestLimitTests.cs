@@ -42,7 +42,8 @@ public sealed class RequestLimitTests(ReadOnlyFleet fleet) : IClassFixture<ReadO
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "/api/v2/pools")
         {
-            Content = new StreamContent(new Endless(3 * RequestGuard.MaxBody)),
+            // With more, the client could still be writing when the server closes the connection.
+            Content = new StreamContent(new Endless(RequestGuard.MaxBody + 1)),
         };
         request.Headers.TransferEncodingChunked = true;
         using var response = await fleet.Host.Http.SendAsync(request, ApiHost.Cancellation);
