@@ -117,7 +117,7 @@ public sealed class UndoFailover(
         {
             // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.
             var problem =
-                $"{old} has returned without transactions that its replicas have. Another failover has to replace it.";
+                $"{old} has returned without transactions that its replicas have, and stays read-only. Another failover has to replace it.";
             return new UndoResult(MayHaveSuccessor: true, [problem]) { ReturnedStale = true };
         }
         else if (primary.Snapshot.IsReadOnly)
