@@ -7,7 +7,13 @@ using Ham4Db.OpenGaussAgent.Registration;
 namespace Ham4Db.OpenGaussAgent.Fencing;
 
 /// <summary>Tells the primary's agent whom this server follows. Callers share a query, because they need no credentials.</summary>
-internal sealed class SourceReport(IDatabase database, OperationDesk desk, TimeProvider time, ILogger logger)
+internal sealed class SourceReport(
+    IDatabase database,
+    OperationDesk desk,
+    ServerProcess process,
+    TimeProvider time,
+    ILogger logger
+)
 {
     public const string Route = "/replication-source";
 
@@ -64,7 +70,8 @@ internal sealed class SourceReport(IDatabase database, OperationDesk desk, TimeP
                 _connected = (source, ended);
             }
 
-            return source == FollowedSource.Searching ? Presume() : source;
+            var followed = source == FollowedSource.Searching ? Presume() : source;
+            return followed with { Process = process.Identify() };
         }
         catch (ActionFailedException e)
         {

@@ -17,6 +17,7 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     private readonly Dictionary<Uri, (long AskedAt, LeaseTerms? Terms)> _answers = [];
     private readonly Dictionary<string, long> _confirmations = [];
     private readonly Dictionary<string, long> _relayed = [];
+    private readonly Dictionary<string, string?> _processes = [];
 
     public StoredLease State { get; private set; } =
         options.Fencing.UsesLease ? stored : stored with { Witnesses = [] };
@@ -162,9 +163,12 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
                 State = State with { Witnesses = [.. others, witness] };
             }
 
-            if (State.Witnesses.Contains(witness))
+            // A restart undoes the stop of a receiver, so it must not wake a primary that may have a successor by now.
+            var mayConfirm = !State.IsSuspended || IsGranted || source.Process == _processes.GetValueOrDefault(name);
+            if (State.Witnesses.Contains(witness) && mayConfirm)
             {
                 _confirmations[name] = askedAt;
+                _processes[name] = source.Process;
             }
         }
     }

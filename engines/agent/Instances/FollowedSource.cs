@@ -9,6 +9,9 @@ namespace Ham4Db.OpenGaussAgent.Instances;
 /// <param name="IsConnected">The receiver is connected.</param>
 internal sealed record FollowedSource(string Digest, bool IsConnected)
 {
+    /// <summary>Tells the replica's server process from its next one; null from an agent of an earlier release.</summary>
+    public string? Process { get; init; }
+
     public static FollowedSource None { get; } = new("", false);
 
     /// <summary>A standby that chooses its own source, has none, and is not locked out of any.</summary>

@@ -11,6 +11,13 @@ internal class ServerProcess(DatabaseOptions options)
     /// <summary>The server that runs in another data directory of this host.</summary>
     public virtual Postmaster ReadIn(string folder) => Postmaster.Read(options with { DataFolder = folder });
 
+    /// <summary>A name that the server's next process does not have.</summary>
+    public virtual string Identify()
+    {
+        var pid = Read().Process.Pid;
+        return $"{pid}.{ProcessTable.Find(pid)?.StartTicks}";
+    }
+
     public virtual bool MaySignal(int pid) => ProcessTable.MaySignal(pid);
 
     public virtual void Suspend(int pid) => ProcessTable.Suspend(pid);

@@ -30,6 +30,9 @@ sealed record AnalysisInput
     /// <summary>A replica can take over and has what it lacks.</summary>
     public required bool HasHeir { get; init; }
 
+    /// <summary>It was restored to a state from before its promotion.</summary>
+    public bool IsReverted { get; init; }
+
     /// <summary>The latest probe of the instance succeeded.</summary>
     public required bool Seen { get; init; }
     public required bool Partial { get; init; }

@@ -42,6 +42,13 @@ static class DecisionTable
             None
         ),
         new(
+            OutdatedPrimary,
+            "OutdatedMaster",
+            i => i.IsReverted && i.IsInCharge && i.Valid > 0,
+            "The primary has restarted as a replica, with data from before its promotion. Fail over to one of its replicas.",
+            RecoverPrimary
+        ),
+        new(
             DeadPrimaryWithoutReplicas,
             "DeadMasterWithoutReplicas",
             i => i.IsPrimary && i.Lost && i.Replicas == 0,

@@ -174,6 +174,7 @@ public static class FailureAnalysis
             IsInCharge = topology.Primary?.Key == member.Key,
             RestartedReadOnly = member.RestartedReadOnly,
             IsOutdated = OlderState.IsSeen(member, replicas),
+            IsReverted = member.IsReverted,
             HasHeir = valid.Any(r => OlderState.IsHeir(member, r)),
             // What was fenced is down, though the agent beside it answers.
             Seen = member.IsLastCheckValid && member.Snapshot.Condition?.State != ServerState.Fenced,

@@ -103,6 +103,26 @@ public static class OlderState
         return lost.IsEmpty ? "" : written.ToString()!;
     }
 
+    /// <summary>Whether a former primary started without transactions of its own, and has not fetched them since.</summary>
+    /// <param name="now">The former primary.</param>
+    /// <param name="beganWith">What it had when it started.</param>
+    /// <param name="promotedAt">What its successor had when it was promoted.</param>
+    public static bool StillLacksOwn(InstanceSnapshot now, string beganWith, string promotedAt)
+    {
+        var lost = Lost(now with { ExecutedGtidSet = beganWith }, [promotedAt]);
+
+        // A MariaDB position moves past the transactions that were skipped, but the binary log's state does not.
+        var own =
+            now.GtidKind == GtidKind.MariaDb
+                ? string.Join(
+                    ',',
+                    now.BinlogState.Split(',')
+                        .Where(gtid => gtid.Contains($"-{now.ServerNumber}-", StringComparison.Ordinal))
+                )
+                : now.ExecutedGtidSet;
+        return Lost(now with { ExecutedGtidSet = own }, [lost]).Length > 0;
+    }
+
     /// <summary>
     /// Whether a PostgreSQL primary lacks transactions of its own that a standby has: with numbers that were free when the primary started, and ended before that.
     /// Positions do not tell: what the primary writes now goes past those of its standbys within a moment.

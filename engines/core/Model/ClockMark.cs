@@ -29,6 +29,7 @@ public sealed record ClockMark(string Process, TimeSpan Offset)
             Clock = this,
             Snapshot = member.Snapshot with { SeenAt = member.Snapshot.SeenAt + step },
             LastChecked = member.LastChecked + step,
+            StartedAfter = member.StartedAfter + step,
             BinlogPositionUnchangedSince = member.BinlogPositionUnchangedSince + step,
         };
     }

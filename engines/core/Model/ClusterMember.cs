@@ -35,6 +35,31 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>How many restarts were noticed. A setting that changed without one was changed by an operator.</summary>
     public int Restarts { get; init; }
 
+    /// <summary>The latest probe before its last noticed restart, by the manager's clock; null if none was noticed.</summary>
+    public DateTimeOffset? StartedAfter { get; init; }
+
+    /// <summary>It had no source before and after its last restart, which therefore discarded no relay log.</summary>
+    public bool HadNoSourceAtRestart { get; init; }
+
+    /// <summary>It was a replica, and has been read-only without a source since a restart.</summary>
+    public bool RestartedWithoutSource { get; init; }
+
+    /// <summary>It holds the term and has restarted as a replica: the member as it was before that; otherwise null.</summary>
+    [JsonIgnore]
+    public ClusterMember? BeforeReverting { get; init; }
+
+    /// <summary>It was restored to a state from before its promotion, so the primary that it was counts as lost.</summary>
+    [JsonIgnore]
+    public bool IsReverted { get; init; }
+
+    /// <summary>It holds the term: the transactions that it took over at its promotion, if known; otherwise empty.</summary>
+    [JsonIgnore]
+    public string InheritedGtidSet { get; init; } = "";
+
+    /// <summary>A failover has isolated it and proven that these are all of its acknowledged commits; otherwise empty.</summary>
+    [JsonIgnore]
+    public string FinalGtidSet { get; init; } = "";
+
     /// <summary>Transactions of its own that it had as a primary before it restarted, and lacks since: it runs on an older state. Empty for none.</summary>
     public string LostAtRestart { get; init; } = "";
 
@@ -131,6 +156,10 @@ public sealed record ClusterMember : StoredRecord
 
     /// <summary>Address.</summary>
     public InstanceKey Key => Snapshot.Key;
+
+    /// <summary>When its process started, by the manager's clock. A step of the server's clock distorts the uptime.</summary>
+    public DateTimeOffset FindStart() =>
+        StartedAfter > Snapshot.FindStart() ? StartedAfter.Value : Snapshot.FindStart();
 
     /// <summary>A usual timeout, or the longer one that this server needs.</summary>
     public TimeSpan Allow(TimeSpan usual) => Patience > usual ? Patience : usual;

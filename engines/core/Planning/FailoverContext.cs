@@ -122,6 +122,7 @@ sealed class FailoverContext
                             Snapshot:
                             { LogBin: true, LogReplicaUpdates: true, IsBinlogServer: false, IsMultiSource: false }
                         }
+                    && !IsOverwritten(m)
                     && (AcceptsErrant || !TransactionsOf(m).HasErrant)
                 )
                 .Select(m => (Member: m, Offer: OfferOf(m)!))

@@ -67,4 +67,25 @@ public sealed record RecoveryPlan : StoredRecord
 
     /// <summary>Whether it may run.</summary>
     public bool IsExecutable => Candidate is not null && Blockers.Count == 0;
+
+    /// <summary>Whether the candidate runs as another process than when the plan was made.</summary>
+    public bool HasRestarted(InstanceSnapshot candidate) =>
+        CandidateStartedAt is { } planned && candidate.StartedAt is { } started && started != planned;
+
+    /// <summary>The plan of a switchover with the position that its candidate has waited for, if that is known.</summary>
+    public RecoveryPlan WithFinalSet(string? gtidSet) =>
+        this with
+        {
+            Steps =
+            [
+                .. Steps.Select(step =>
+                    step.Kind == PlanStepKind.WaitForApply && step.Target == Candidate
+                        ? step with
+                        {
+                            GtidSet = gtidSet ?? "",
+                        }
+                        : step
+                ),
+            ],
+        };
 }

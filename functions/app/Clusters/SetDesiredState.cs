@@ -13,6 +13,9 @@ public sealed record SetDesiredState(DesiredState Desired, long Epoch)
     /// <summary>The newest epoch of the cluster's agents. A new or restored store is behind it, and catches up.</summary>
     public long AgentEpoch { get; init; }
 
+    /// <summary>The members that were found without a role, and are to rejoin.</summary>
+    public IReadOnlyList<DemotedInstance> Strays { get; init; } = [];
+
     /// <summary>The decisions after the change. Another server that was seen as the primary ends any doubt about the role.</summary>
     public ClusterState ApplyTo(ClusterState state) =>
         state with
@@ -20,6 +23,7 @@ public sealed record SetDesiredState(DesiredState Desired, long Epoch)
             Desired = Desired with { Revision = Desired.Revision + 1 },
             Epoch = Math.Max(state.Epoch, AgentEpoch),
             Term = Term ?? state.Term,
+            Demoted = [.. state.Demoted.UnionBy(Strays, demoted => demoted.Key)],
             Unsettled = Term is null || Term.Key == state.Term?.Key ? state.Unsettled : null,
         };
 

@@ -181,6 +181,7 @@ public static class ServiceRegistration
         services.AddSingleton<CandidateCatchUp>();
         services.AddSingleton<GateCheck>();
         services.AddSingleton<RejoinByPosition>();
+        services.AddSingleton<OldPrimaryHistory>();
         services.AddSingleton<RejoinByRebuild>();
         services.AddSingleton<RejoinOldPrimary>();
         services.AddSingleton<RejoinReplica>();

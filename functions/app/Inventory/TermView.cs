@@ -1,3 +1,4 @@
+using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.State.Clusters;
@@ -26,7 +27,13 @@ internal static class TermView
                     WaitForReplicaCount = plan.SemiSyncWaitCount ?? snapshot.SemiSync.WaitForReplicaCount,
                 }
                 : snapshot.SemiSync;
-        return snapshot with { Replication = null, IsReadOnly = false, SemiSync = semiSync };
+        return snapshot with
+        {
+            Replication = null,
+            IsReadOnly = false,
+            SemiSync = semiSync,
+            ExecutedGtidSet = AddInherited(snapshot, term),
+        };
     }
 
     /// <summary>
@@ -57,8 +64,8 @@ internal static class TermView
         var areOthersSeen = members.All(other =>
             other.IsLastCheckValid || other.Key == member.Key || state.Demoted.Any(d => d.Key == other.Key)
         );
-        var executed = term.Precedes(member) ? FindRestartedSet(member) : FindPromotedSet(state, snapshot);
-        if (!areOthersSeen || executed is null)
+        var isComplete = term.Precedes(member) ? member.RestartedReadOnly : IsInheritanceKnown(state, term);
+        if (!areOthersSeen || !isComplete)
         {
             return snapshot;
         }
@@ -71,33 +78,80 @@ internal static class TermView
             TimeoutMilliseconds = safety.TimeoutMilliseconds,
             IsLossless = safety.IsLossless,
         };
-        return snapshot with { SemiSync = semiSync, ExecutedGtidSet = executed };
+        return snapshot with { SemiSync = semiSync };
+    }
+
+    /// <summary>
+    /// A primary that was restored to a state from before its promotion follows its predecessor again. The term says
+    /// that it is the primary, so it counts as a lost one, with the snapshot of the process that accepted writes.
+    /// </summary>
+    public static IReadOnlyCollection<ClusterMember> WithReverted(
+        IReadOnlyCollection<ClusterMember> members,
+        ClusterState state
+    )
+    {
+        if (
+            members.FirstOrDefault(member => member.BeforeReverting is not null) is not { } restarted
+            || !IsReverted(restarted, members, state)
+        )
+        {
+            return members;
+        }
+
+        var lost = restarted.BeforeReverting! with
+        {
+            IsReverted = true,
+            IsLastCheckValid = false,
+            IsLastCheckPartial = false,
+            LastChecked = restarted.LastChecked,
+            LastCheckError = $"{restarted.Key} has restarted as a replica, with data from before its promotion",
+        };
+        return [.. members.Select(member => member.Key == lost.Key ? lost : member)];
+    }
+
+    /// <summary>Everything that a protected primary has acknowledged, if a failover has proven that; otherwise empty.</summary>
+    /// <remarks>MySQL and MariaDB start read-only there, and a demoted server is never made writable.</remarks>
+    public static string FindFinalSet(InstanceKey key, ClusterState state) =>
+        key.Engine == DatabaseEngine.MySql
+        && state.Term?.Key == key
+        && state.Demoted.FirstOrDefault(demoted => demoted.Key == key)
+            is { WasProtected: true, IsUnfenced: false } demotion
+            ? demotion.PromotedAt
+            : "";
+
+    // A switchover restarts its old primary as a replica too, and so may an operator who promotes another server.
+    private static bool IsReverted(ClusterMember restarted, IEnumerable<ClusterMember> members, ClusterState state)
+    {
+        var others = members.Where(member => member.Key != restarted.Key).ToList();
+        var isReplaced =
+            state.Demoted.Any(demoted => demoted.Key == restarted.Key)
+            && state.ActiveRecovery?.Code != AnalysisCode.OutdatedPrimary;
+        return state.Term?.Key == restarted.Key
+            && !isReplaced
+            && others.Exists(member => member.Snapshot.Replication?.Source == restarted.Key)
+            && !others.Exists(member =>
+                member is { IsLastCheckValid: true, Snapshot: { IsReadOnly: false, IsReplica: false } }
+            );
     }
 
     private static RecoveryPlan? FindPlan(ClusterState state, InstanceKey successor) =>
         state.LastRecovery is { } last && last.Successor == successor ? last.Plan : null;
 
-    private static string? FindRestartedSet(ClusterMember member) =>
-        member.RestartedReadOnly ? member.Snapshot.ExecutedGtidSet : null;
+    // A resumed switchover has not recorded its final position. Its old primary has everything, and may have rejoined.
+    private static bool IsInheritanceKnown(ClusterState state, Term term) =>
+        FindPlan(state, term.Key) is { UsesSemiSync: true } plan
+        && (
+            term.Inherited.Length > 0
+            || (
+                plan.Kind == RecoveryKind.PlannedTakeover
+                && state.Demoted.All(demoted => demoted.Key != plan.OldPrimary)
+            )
+        );
 
-    /// <returns>What was acknowledged before the promotion, unless a member has that; null if it is unknown.</returns>
-    private static string? FindPromotedSet(ClusterState state, InstanceSnapshot snapshot)
-    {
-        var plan = FindPlan(state, snapshot.Key);
-
-        // A switchover plans before the positions are final, but its old primary has everything, and may have rejoined.
-        if (plan is { Kind: RecoveryKind.PlannedTakeover, UsesSemiSync: true })
-        {
-            return state.Demoted.Any(demoted => demoted.Key == plan.OldPrimary) ? null : snapshot.ExecutedGtidSet;
-        }
-
-        var promotedAt = plan?.Steps.FirstOrDefault(step => step.Kind == PlanStepKind.WaitForApply)?.GtidSet;
-        return
-            plan is { Kind: RecoveryKind.DeadPrimary, UsesSemiSync: true }
-            && promotedAt is { Length: > 0 }
-            && GtidSet.TryParse(snapshot.GtidKind, promotedAt, out var promoted)
-            && GtidSet.TryParse(snapshot.GtidKind, snapshot.ExecutedGtidSet, out var seen)
-            ? promoted.Union(seen).ToString()
-            : null;
-    }
+    private static string AddInherited(InstanceSnapshot snapshot, Term term) =>
+        term is { IsProtected: true, Inherited.Length: > 0 }
+        && GtidSet.TryParse(snapshot.GtidKind, term.Inherited, out var inherited)
+        && GtidSet.TryParse(snapshot.GtidKind, snapshot.ExecutedGtidSet, out var seen)
+            ? inherited.Union(seen).ToString()!
+            : snapshot.ExecutedGtidSet;
 }

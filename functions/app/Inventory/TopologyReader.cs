@@ -130,6 +130,7 @@ public sealed class TopologyReader(
             {
                 Snapshot = TermView.Promoted(before, state),
                 RestartedReadOnly = before.RestartedReadOnly || state.Term?.OwesWritesTo(seen) == true,
+                BeforeReverting = state.Term?.IsRevertedBy(seen) == true ? before.BeforeReverting ?? before : null,
             };
         }
 
@@ -169,7 +170,14 @@ public sealed class TopologyReader(
                 RestartedReadOnly =
                     snapshot is { IsReadOnly: true, Replication: null }
                     && (member.RestartedReadOnly || LostWritesAtRestart(member, snapshot)),
+                RestartedWithoutSource =
+                    snapshot is { IsReadOnly: true, Replication: null }
+                    && (member.RestartedWithoutSource || (member.Snapshot.IsReplica && HasRestarted(member, snapshot))),
+                HadNoSourceAtRestart = HasRestarted(member, snapshot)
+                    ? !member.Snapshot.IsReplica && !snapshot.IsReplica
+                    : member.HadNoSourceAtRestart,
                 Restarts = member.Restarts + (HasRestarted(member, snapshot) ? 1 : 0),
+                StartedAfter = HasRestarted(member, snapshot) ? LastProbeBeforeStart(member) : member.StartedAfter,
                 LastReplicationTls = snapshot.Replication is { } channel ? channel.Tls : member.LastReplicationTls,
                 CommitWait = MeasureCommitWait(member, snapshot, now),
                 BinlogPositionUnchangedSince = StandsStill(member.Snapshot, snapshot)
@@ -183,6 +191,7 @@ public sealed class TopologyReader(
                 LastChecked = now,
                 LastCheckError = outcome.Failure.Message,
                 IsKnownDown = outcome.Failure.IsDown,
+                CommitWait = member.IsSilent && outcome.Failure.IsPartial ? MeasureSilence(member) : member.CommitWait,
                 RefusesConnections = outcome.Failure.Kind == ProbeFailureKind.Refused,
                 IsSilent = outcome.Failure.Kind is ProbeFailureKind.Timeout or ProbeFailureKind.UnknownHost,
             };
@@ -205,6 +214,9 @@ public sealed class TopologyReader(
     private static bool HasRestarted(ClusterMember before, InstanceSnapshot now) =>
         !before.IsUnseen && (before.RefusesConnections || now.HasRestartedSince(before.Snapshot));
 
+    private static DateTimeOffset LastProbeBeforeStart(ClusterMember before) =>
+        before.RefusesConnections ? before.LastChecked : before.Snapshot.SeenAt;
+
     // After a partition, the replicas' connections resume later than the manager's, and a commit has waited all along.
     private static TimeSpan MeasureCommitWait(ClusterMember before, InstanceSnapshot seen, DateTimeOffset now) =>
         seen.SemiSync.WaitingCommit switch
@@ -212,8 +224,15 @@ public sealed class TopologyReader(
             null => TimeSpan.Zero,
             var commit when commit == before.Snapshot.SemiSync.WaitingCommit => before.CommitWait
                 + (now - before.LastChecked),
-            _ when before is { IsSilent: true, IsLastCheckPartial: false } => before.LastChecked
-                - before.Snapshot.SeenAt,
+            _ => MeasureSilence(before),
+        };
+
+    // On MariaDB, the first probe behind that commit is answered only in part.
+    private static TimeSpan MeasureSilence(ClusterMember before) =>
+        before switch
+        {
+            { IsLastCheckPartial: true } => before.CommitWait,
+            { IsSilent: true } => before.LastChecked - before.Snapshot.SeenAt,
             _ => TimeSpan.Zero,
         };
 
@@ -231,7 +250,7 @@ public sealed class TopologyReader(
         var now = time.GetUtcNow();
         var clock = time.GetClockMark();
         var placed = NamedChannels
-            .Place(members)
+            .Place(TermView.WithReverted(members, state))
             .Select(member => Decide(clock.Align(member), members, state, now))
             .ToList();
         var decided = SynchronousStandbys.Mark(clusterId, placed);
@@ -293,6 +312,8 @@ public sealed class TopologyReader(
             IsRebuilding = isRebuilding,
             IsDonor = state.IsDonor(member.Key),
             HoldsTerm = state.Term?.Key == member.Key,
+            InheritedGtidSet = state.Term?.Key == member.Key ? state.Term.Inherited : "",
+            FinalGtidSet = TermView.FindFinalSet(member.Key, state),
             PredatesTerm = state.Term is { } latest && latest.Key != member.Key && !latest.Precedes(member),
             HoldsProtectedTerm = state.Term is { IsProtected: true } term && term.Key == member.Key,
             HasDeparted = state.Desired.Find(member.Key) is { HasDeparted: true },

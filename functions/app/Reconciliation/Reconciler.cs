@@ -60,17 +60,7 @@ public sealed class Reconciler(
 
         await ReleaseCommitsAsync(topology, cancellationToken);
         await rebuilds.RunAsync(topology, client, cancellationToken);
-        var desired = MarkInterrupted(topology);
-        var isStored = ReferenceEquals(desired, cluster.State.Desired);
-        var term = await LearnTermAsync(record, topology, cancellationToken);
-        var agentEpoch = topology.Members.Keys.Max(key => engines.For(key).Control?.EpochOf(key)) ?? 0;
-        var hasLearned = !isStored || term != cluster.State.Term || agentEpoch > cluster.State.Epoch;
-        if (hasLearned && starts.May("desired", StoreAgain))
-        {
-            var change = new SetDesiredState(desired, cluster.State.Epoch) { Term = term, AgentEpoch = agentEpoch };
-            await cluster.SignalAsync(client, ClusterOperations.SetDesiredState, change, cancellationToken);
-        }
-
+        var isStored = await LearnAsync(record, topology, client, cancellationToken);
         var differences = Differences.Find(topology, Policies.ForRecovery(options, topology));
         var safe = differences.Where(difference => difference.Obstacle.Length == 0).ToList();
         _schedule.Keep(safe);
@@ -89,6 +79,46 @@ public sealed class Reconciler(
                 await RepairAsync(difference, topology, client, cancellationToken);
             }
         }
+    }
+
+    /// <returns>Whether the store already has the desired state.</returns>
+    private async Task<bool> LearnAsync(
+        ClusterRecord record,
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var desired = MarkInterrupted(topology);
+        var isStored = ReferenceEquals(desired, cluster.State.Desired);
+        var term = await LearnTermAsync(record, topology, cancellationToken);
+        var agentEpoch = topology.Members.Keys.Max(key => engines.For(key).Control?.EpochOf(key)) ?? 0;
+        var strays = TermLearner.FindStrays(cluster.State, topology).ToList();
+        var hasLearned =
+            !isStored || term != cluster.State.Term || agentEpoch > cluster.State.Epoch || strays.Count > 0;
+        if (hasLearned && starts.May("desired", StoreAgain))
+        {
+            var change = new SetDesiredState(desired, cluster.State.Epoch)
+            {
+                Term = term,
+                AgentEpoch = agentEpoch,
+                Strays = strays.ConvertAll(Demote),
+            };
+            await cluster.SignalAsync(client, ClusterOperations.SetDesiredState, change, cancellationToken);
+        }
+
+        return isStored;
+
+        DemotedInstance Demote(ClusterMember stray) =>
+            new()
+            {
+                Key = stray.Key,
+                RecoveryUid = random.NewId(),
+                At = time.GetUtcNow(),
+                Successor = topology.Primary!.Key,
+                IsStranded = stray.RestartedWithoutSource,
+                WasProtected = true,
+            };
     }
 
     // A reconnect is a stop and a start. If it failed, a stopped receiver is Ham4Db's doing and not an operator's.

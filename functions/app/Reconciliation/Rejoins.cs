@@ -38,7 +38,8 @@ public sealed class Rejoins(
         var member = topology.Members[difference.Instance];
         var isReplica = difference.Kind == DifferenceKind.LeftBehind;
         var uid = isReplica ? cluster.State.LastRecovery?.Uid : FindDemotion(member, topology.Primary!)?.RecoveryUid;
-        if (uid is null || member.IsRebuilding)
+        // While a promotion is in doubt, its candidate only looks like the primary.
+        if (uid is null || member.IsRebuilding || cluster.State.FindUnsettled() is not null)
         {
             return;
         }

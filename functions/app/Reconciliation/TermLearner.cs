@@ -1,4 +1,5 @@
 using Ham4Db.Core.Protection;
+using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.State.Clusters;
 
@@ -27,6 +28,28 @@ internal static class TermLearner
         };
     }
 
+    /// <summary>
+    /// The members of a protected cluster that a restart has left read-only without a source, beside a working primary.
+    /// A restored server or a restored store causes that. They rejoin like former primaries.
+    /// </summary>
+    public static IEnumerable<ClusterMember> FindStrays(ClusterState state, ClusterTopology topology)
+    {
+        if (
+            state is not { ActiveOperation: null, Term: { IsProtected: true } term }
+            || TrafficRoles.Observed(topology, state) != term.Key
+        )
+        {
+            return [];
+        }
+
+        return topology
+            .Members.Values.Where(member => member is { RestartedReadOnly: true } or { RestartedWithoutSource: true })
+            .Where(member =>
+                member is { IsLastCheckValid: true, HasDeparted: false, InMaintenance: false, Downtime: null }
+            )
+            .Where(member => Departures.IsAlone(topology, member) && term.Precedes(member));
+    }
+
     // No failure leads to this, because a server gets its durability before it gets writes.
     private static bool CommitsAlone(ClusterTopology topology, Term term) =>
         topology.Members.GetValueOrDefault(term.Key) is { Snapshot.IsReadOnly: false } primary
@@ -44,6 +67,7 @@ internal static class TermLearner
                 ? term with
                 {
                     Key = key,
+                    Inherited = key == term.Key ? term.Inherited : "",
                     Process = writer.Snapshot.StartedAt,
                     IsClosed = false,
                     OwedSince = null,

@@ -123,11 +123,15 @@ public static class RecoverCluster
         }
 
         outcome = await run.RepointAsync(step, outcome, promotion!.Repointed);
-        outcome = outcome with { PromotedAtXid = promotion.PromotedAtXid };
+        outcome = outcome with
+        {
+            Plan = step.Plan!.WithFinalSet(promotion.FinalGtidSet),
+            PromotedAtXid = promotion.PromotedAtXid,
+        };
         if (promotion.PossibleLoss is { } doubt)
         {
             var loss = step.Plan!.Loss with { Verdict = LossVerdict.Possible, Description = doubt };
-            outcome = outcome.With(doubt) with { Plan = step.Plan with { Loss = loss } };
+            outcome = outcome.With(doubt) with { Plan = outcome.Plan with { Loss = loss } };
         }
 
         // A hook that moves the clients must not wait for the old primary to rejoin.

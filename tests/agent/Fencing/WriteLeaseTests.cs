@@ -106,6 +106,30 @@ public sealed class WriteLeaseTests
         Assert.False(lease.Holds);
     }
 
+    [Theory]
+    [InlineData("first", false, true)]
+    [InlineData("second", false, false)]
+    [InlineData("second", true, true)]
+    public void A_replica_that_has_restarted_wakes_a_suspended_primary_only_together_with_a_manager(
+        string process,
+        bool isGranted,
+        bool holds
+    )
+    {
+        var lease = LeaseOf(2);
+        lease.HearReplica("0", "", _time.GetTimestamp(), Primary with { Process = "first" });
+        _time.Advance(TimeSpan.FromSeconds(5));
+        lease.Change(state => state with { IsSuspended = true });
+        if (isGranted)
+        {
+            lease.HearManager(Managers[0], _time.GetTimestamp(), Grant(lease));
+        }
+
+        lease.HearReplica("0", "", _time.GetTimestamp(), Primary with { Process = process });
+
+        Assert.Equal(holds, lease.Holds);
+    }
+
     private static LeaseTerms Grant(WriteLease lease, bool counts = true) =>
         new(LeaseTerms.Granted, [.. lease.State.Witnesses.Select(one => new LeaseReplica(one.Name, "", counts))]);
 

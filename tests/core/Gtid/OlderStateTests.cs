@@ -28,6 +28,22 @@ public class OlderStateTests
     public void MariaDb_tells_the_last_of_a_domain(string now, string known, string lost) =>
         Assert.Equal(lost, OlderState.Lost(TestFleet.MariaDb().Executed(now, 1)[1].Snapshot, [known]));
 
+    /// <summary>Server 1 was restored as a replica, and its successor had 1:1-100 when it was promoted.</summary>
+    [Theory]
+    [InlineData("1:1-90,2:1-5", "1:1-90", true)]
+    [InlineData("1:1-100,2:1-5", "1:1-90", false)]
+    [InlineData("1:1-100", "1:1-100", false)]
+    public void A_restored_server_lacks_its_own_transactions_until_it_has_fetched_them(
+        string now,
+        string beganWith,
+        bool lacks
+    )
+    {
+        var server = TestFleet.Oracle().Executed(now, 1)[1].Snapshot;
+
+        Assert.Equal(lacks, OlderState.StillLacksOwn(server, TestFleet.Expand(beganWith), TestFleet.Expand("1:1-100")));
+    }
+
     /// <summary>It started with 90, and its successor had 100 when it was promoted: what it has written since are other transactions under known numbers.</summary>
     [Theory]
     [InlineData("1:1-100", "1:1-90", "1:1-100", "1:91-100")]

@@ -117,12 +117,16 @@ public class AcknowledgerTests
     }
 
     [Theory]
-    [InlineData(true, 0, true)]
-    [InlineData(true, 2, false)]
-    [InlineData(false, 0, false)]
+    [InlineData(true, 0, 600, "0-1-10", true)]
+    [InlineData(true, 2, 600, "0-1-10", false)]
+    [InlineData(false, 0, 600, "0-1-10", false)]
+    [InlineData(true, 0, 20, "0-1-10", false)] // A replica may have crashed after it acknowledged.
+    [InlineData(true, 0, 600, "0-1-11", false)] // Its predecessor acknowledged one that the replicas lack.
     public void What_only_a_protected_primary_without_replicas_has_is_no_loss(
         bool isProtected,
         int connected,
+        int uptime,
+        string inherited,
         bool isExecutable
     )
     {
@@ -130,9 +134,9 @@ public class AcknowledgerTests
             .MariaDb(2)
             .Has("0-1-10", 2, 3)
             .Executed("0-1-12", 1)
-            .Snapshot([2, 3], s => s with { SemiSync = new() { ReplicaEnabled = true } })
+            .Snapshot([2, 3], s => s with { UptimeSeconds = uptime, SemiSync = new() { ReplicaEnabled = true } })
             .Snapshot([1], s => s with { SemiSync = Waiting(1) with { ConnectedReplicas = connected } })
-            .Member([1], m => m with { HoldsProtectedTerm = isProtected })
+            .Member([1], m => m with { HoldsProtectedTerm = isProtected, InheritedGtidSet = inherited })
             .Dead(1);
 
         var policy = new RecoveryPolicy { DataLoss = DataLossPolicy.Require };

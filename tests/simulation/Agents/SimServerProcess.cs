@@ -33,6 +33,8 @@ internal sealed class SimServerProcess(DatabaseOptions options, Server server) :
 
     public override Postmaster ReadIn(string folder) => Read();
 
+    public override string Identify() => $"{server.Process.Id}";
+
     public override bool MaySignal(int pid) => pid > 0;
 
     public override void Suspend(int pid)

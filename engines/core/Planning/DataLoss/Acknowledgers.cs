@@ -16,11 +16,13 @@ sealed class Acknowledgers
     readonly IReadOnlyList<ClusterMember> _direct;
     readonly ReportedClients _reported;
     readonly ReportedClients _moved;
+    readonly bool _isFinalKnown;
 
     public Acknowledgers(FailoverContext context)
     {
         _primary = context.Old.Snapshot;
         _desired = context.Topology.Desired;
+        _isFinalKnown = context.Old.FinalGtidSet.Length > 0;
         _direct = [.. context.Tree.Where(context.IsDirect)];
         _reported = new(_primary, _direct);
         // An earlier attempt may have pointed a replica at a sibling since the primary reported it.
@@ -35,7 +37,9 @@ sealed class Acknowledgers
     // The snapshot of a fenced openGauss is newer than its last commit, and lists no clients.
     bool IsFenced => _primary.Condition?.State == ServerState.Fenced;
 
-    bool MayForgetAtRestart => _primary.Key.Engine == DatabaseEngine.MySql || !_primary.SemiSync.IsLossless;
+    // What a restart has discarded of a known final position is a known loss, and needs no suspicion.
+    bool MayForgetAtRestart =>
+        !_isFinalKnown && (_primary.Key.Engine == DatabaseEngine.MySql || !_primary.SemiSync.IsLossless);
 
     IReadOnlyList<ReplicationClient> Clients => _primary.ReplicationClients ?? [];
 
@@ -55,9 +59,10 @@ sealed class Acknowledgers
     public IReadOnlyList<InstanceKey> FindRestarted() =>
         [
             .. _direct
-                .Where(member => member.IsLastCheckValid && MayForgetAtRestart && IsWaitedFor(member))
+                .Where(member => member is { IsLastCheckValid: true, HadNoSourceAtRestart: false })
+                .Where(member => MayForgetAtRestart && IsWaitedFor(member))
                 .Where(member =>
-                    member.Snapshot.FindStart() > _primary.SeenAt + ProbeRound || HasRestartedWithoutPrimary(member)
+                    member.FindStart() > _primary.SeenAt + ProbeRound || HasRestartedWithoutPrimary(member)
                 )
                 .Select(member => member.Key),
         ];
@@ -84,7 +89,7 @@ sealed class Acknowledgers
     // The desired state is learned only while the primary responds. This sees a restart that the uptime is too coarse for.
     bool HasRestartedWithoutPrimary(ClusterMember member) =>
         _desired.Find(member.Key)?.Seen?.Restarts < member.Restarts
-        && member.Snapshot.FindStart() + ProbeRound > _primary.SeenAt;
+        && member.FindStart() + ProbeRound > _primary.SeenAt;
 
     // The times only add suspects: a replica that ran after the primary's last report may have connected since.
     bool MayHaveAcknowledged(ClusterMember member) =>

@@ -27,19 +27,22 @@ public sealed record InterruptedPromotion(
     public static bool MayHaveTakenEffect(InstanceSnapshot candidate) =>
         !candidate.IsReplica || candidate.Key.Engine == DatabaseEngine.OpenGauss;
 
-    /// <summary>Whether a replica that reconnected to the old primary has transactions that a candidate lacks.</summary>
-    public static bool HasReceivedMore(ClusterMember replica, ClusterMember candidate)
+    /// <summary>Whether a replica has transactions that a candidate lacks: it has reconnected, or the candidate has lost them.</summary>
+    public static bool HasMore(ClusterMember replica, ClusterMember candidate, RecoveryPlan plan)
     {
+        var isStopped = replica.Snapshot.Replication?.Receiver == ReplicationThreadState.Stopped;
         if (
             replica.Key == candidate.Key
-            || replica
-                is not { IsLastCheckValid: true, Snapshot.Replication.Receiver: not ReplicationThreadState.Stopped }
+            || !replica.IsLastCheckValid
+            || (isStopped && !plan.HasRestarted(candidate.Snapshot))
         )
         {
             return false;
         }
 
-        var theirs = InstanceTransactions.Of(replica.Snapshot, replica.ErrantGtidSet).Held;
+        // Received WAL can end in a partial record, which a restarted candidate no longer reports.
+        var transactions = InstanceTransactions.Of(replica.Snapshot, replica.ErrantGtidSet);
+        var theirs = isStopped ? transactions.Executed : transactions.Held;
         var own = InstanceTransactions.Of(candidate.Snapshot, candidate.ErrantGtidSet).Held;
         return theirs is not null && own is not null && theirs.Kind == own.Kind && !own.Contains(theirs);
     }
@@ -86,7 +89,7 @@ public sealed record InterruptedPromotion(
     private bool IsOvertaken(ClusterMember candidate) =>
         candidate.Snapshot.IsReadOnly
         && !HasMovedReplicas
-        && Topology.ReplicasOf(Plan.OldPrimary).Any(replica => HasReceivedMore(replica, candidate));
+        && Topology.ReplicasOf(Plan.OldPrimary).Any(replica => HasMore(replica, candidate, Plan));
 }
 
 /// <summary>How to go on with a change of the primary that ended in doubt.</summary>

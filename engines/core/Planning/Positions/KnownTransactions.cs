@@ -18,11 +18,10 @@ sealed class KnownTransactions
     {
         _places = Places(context);
         var none = GtidSet.Empty(kind);
-        var starved = IsStarved(context) ? context.Old.Key : (InstanceKey?)null;
         GtidSet SoundOf(ClusterMember member) =>
-            member.Key != starved && context.TransactionsOf(member).Sound is { } sound && sound.Kind == kind
-                ? sound
-                : none;
+            context.TransactionsOf(member).Sound is not { } sound || sound.Kind != kind ? none
+            : member.Key == context.Old.Key ? StarvedPrimary.FindAcknowledged(context, sound)
+            : sound;
 
         var walk = new GtidSet[context.Tree.Count];
         foreach (var member in context.Tree)
@@ -42,7 +41,10 @@ sealed class KnownTransactions
         }
 
         Reachable = context.Old.IsLastCheckValid ? _from[0].Union(SoundOf(context.Old)) : _from[0];
-        var discarded = context.Tree.Select(m => GtidSet.TryParse(kind, m.DiscardedGtidSet, out var set) ? set : none);
+        var discarded = context
+            .Tree.Select(m => m.DiscardedGtidSet)
+            .Append(context.Old.FinalGtidSet)
+            .Select(text => GtidSet.TryParse(kind, text, out var set) ? set : none);
         _lost.Add((DateTimeOffset.MinValue, discarded.Aggregate(none, (all, set) => all.Union(set))));
         foreach (
             var member in context
@@ -70,12 +72,6 @@ sealed class KnownTransactions
     /// </summary>
     public GtidSet OnLostBefore(ClusterMember candidate) =>
         _lost.FindLast(l => l.SeenAt <= candidate.Snapshot.SeenAt).Set;
-
-    // WAL positions and MariaDB's GTIDs include commits that still wait. What only a primary without replicas has was
-    // acknowledged to nobody, and the plan checks separately that every possible acknowledger can be asked.
-    static bool IsStarved(FailoverContext context) =>
-        context is { Kind: RecoveryKind.DeadPrimary, Old.HoldsProtectedTerm: true }
-        && context.Old.Snapshot.SemiSync is { SourceActive: true, ConnectedReplicas: 0, GoesOnAlone: false };
 
     // The tree comes nearest tier first, so that a source has its place before its replicas.
     static Dictionary<InstanceKey, (int From, int To)> Places(FailoverContext context)

@@ -276,6 +276,8 @@ internal static class RecoveryTransitions
             {
                 Epoch = closed.Epoch,
                 Process = process,
+                Inherited = closed.Plan?.Steps.LastOrDefault(step => step.Kind == PlanStepKind.WaitForApply)?.GtidSet
+                    ?? "",
                 IsProtected = state.Term is { IsProtected: true },
             };
         }

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Text.Json.Serialization;
 
 namespace Ham4Db.Functions.Hosting.Warmup;
 
@@ -39,7 +40,10 @@ internal static class Samples
         var sample = constructor.Invoke([
             .. constructor.GetParameters().Select(parameter => Of(parameter.ParameterType)),
         ]);
-        foreach (var property in type.GetProperties().Where(p => p.CanWrite))
+        foreach (
+            var property in type.GetProperties()
+                .Where(p => p.CanWrite && !p.IsDefined(typeof(JsonIgnoreAttribute), inherit: false))
+        )
         {
             if (Of(property.PropertyType) is { } value)
             {

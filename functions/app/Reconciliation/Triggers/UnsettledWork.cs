@@ -74,7 +74,7 @@ public sealed class UnsettledWork(
             request,
             client,
             cancellationToken,
-            FirstPause
+            every: TimeSpan.Zero
         );
         if (isStarted)
         {

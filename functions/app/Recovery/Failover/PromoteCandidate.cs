@@ -190,7 +190,7 @@ public sealed class PromoteCandidate(
         await checking;
 
         // A restart can discard what the candidate had received, and with it the proof on which the plan rests.
-        if (!wasBegun && HasRestarted(snapshot, input.Plan!))
+        if (!wasBegun && input.Plan!.HasRestarted(snapshot))
         {
             throw new InstanceOperationException($"{candidate.Key} has restarted since the plan was made.");
         }
@@ -265,7 +265,7 @@ public sealed class PromoteCandidate(
             && topology.Members.GetValueOrDefault(plan.Candidate!.Value) is { IsLastCheckValid: true } candidate
             && topology
                 .ReplicasOf(plan.OldPrimary)
-                .FirstOrDefault(r => InterruptedPromotion.HasReceivedMore(r, candidate))
+                .FirstOrDefault(r => InterruptedPromotion.HasMore(r, candidate, plan))
                 is { } ahead
         )
         {
@@ -319,9 +319,6 @@ public sealed class PromoteCandidate(
         );
         return state;
     }
-
-    private static bool HasRestarted(InstanceSnapshot candidate, RecoveryPlan plan) =>
-        plan.CandidateStartedAt is { } planned && candidate.StartedAt is { } started && started != planned;
 
     private static RecoverySupersededException KeepsRole(InstanceKey old) =>
         new($"{old} responds again and has every transaction, so it keeps its role; no replica was promoted.");

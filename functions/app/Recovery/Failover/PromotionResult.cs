@@ -25,6 +25,9 @@ public sealed record PromotionResult(string Error, bool MayTryAnother, bool MayB
     /// <summary>PostgreSQL: the successor had replayed the commit of no transaction from this ID on; null if unknown.</summary>
     public long? PromotedAtXid { get; init; }
 
+    /// <summary>What the old primary of a switchover had executed when its writes had stopped; null if unknown.</summary>
+    public string? FinalGtidSet { get; init; }
+
     /// <summary>The switchover was undone, and its candidate no longer has a source.</summary>
     public bool IsStranded { get; init; }
 

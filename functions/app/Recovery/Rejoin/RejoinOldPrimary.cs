@@ -25,6 +25,7 @@ public sealed class RejoinOldPrimary(
     BinlogPositionMap place,
     RejoinByPosition byPosition,
     RejoinByRebuild bySetBack,
+    OldPrimaryHistory history,
     AgentDirectory agents,
     Ham4DbOptions options,
     TimeProvider time
@@ -32,8 +33,6 @@ public sealed class RejoinOldPrimary(
 {
     /// <summary>Bound for the wait for one that is set back on its host, outside a recovery; it goes on, and is waited for again.</summary>
     public static readonly TimeSpan SetBackWait = TimeSpan.FromMinutes(10);
-
-    private const string Uncounted = "At least 1 transaction";
 
     // Meanwhile the cluster can have no other recovery.
     private static readonly TimeSpan ShortSetBackWait = TimeSpan.FromSeconds(20);
@@ -144,12 +143,12 @@ public sealed class RejoinOldPrimary(
                     mine,
                     theirs,
                     setBackWait,
-                    await StartedBehindAsync(mine, theirs, demotion, cancellationToken),
+                    await history.StartedBehindAsync(mine, theirs, demotion, cancellationToken),
                     isDown: false,
                     cancellationToken
                 );
             }
-            if (await FindUsedAgainAsync(old, mine, demotion, cancellationToken) is { Length: > 0 } again)
+            if (await history.FindUsedAgainAsync(old, mine, demotion, cancellationToken) is { Length: > 0 } again)
             {
                 return new RejoinReport(
                     key,
@@ -157,13 +156,13 @@ public sealed class RejoinOldPrimary(
                     again
                 )
                 {
-                    Lost = CountLost(mine, again, demotion),
-                    WroteAlone = await WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
+                    Lost = OldPrimaryHistory.CountLost(mine, again, demotion),
+                    WroteAlone = await history.WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
                     OwnLog = $"other transactions under the same GTIDs ({again})",
                 };
             }
 
-            var startedBehind = await StartedBehindAsync(mine, theirs, demotion, cancellationToken);
+            var startedBehind = await history.StartedBehindAsync(mine, theirs, demotion, cancellationToken);
             var errant = RejoinByRebuild.ErrantOf(mine, theirs, demotion, startedBehind);
             if (setBack is not null && !IsStandby(mine, demotion))
             {
@@ -176,8 +175,8 @@ public sealed class RejoinOldPrimary(
                     errant
                 )
                 {
-                    Lost = await ProveLossAsync(old, mine, primary, demotion, cancellationToken),
-                    WroteAlone = await WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
+                    Lost = await history.ProveLossAsync(old, mine, primary, demotion, cancellationToken),
+                    WroteAlone = await history.WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
                 };
             }
 
@@ -189,9 +188,24 @@ public sealed class RejoinOldPrimary(
                     errant
                 )
                 {
-                    Lost = CountLost(mine, errant, demotion),
-                    WroteAlone = await WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
+                    Lost = OldPrimaryHistory.CountLost(mine, errant, demotion),
+                    WroteAlone = await history.WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
                 };
+            }
+
+            // A replica skips events with its own server_id, so a restored server must fetch those before any others.
+            if (!isFetching && await history.FindStaleStartAsync(old, mine, demotion, cancellationToken) is { } began)
+            {
+                await server.ApplyAsync(session => session.StopReplicationAsync(cancellationToken), cancellationToken);
+                mine = await old.ProbeAsync(cancellationToken);
+                if (!GtidSet.Parse(mine.GtidKind, began).Contains(GtidSet.Parse(mine.GtidKind, mine.ExecutedGtidSet)))
+                {
+                    var problem =
+                        $"{key} came back with stale data as a replica, and has skipped transactions that it wrote itself. Its replication is stopped: rebuild it.";
+                    return new RejoinReport(key, problem, errant) { AwaitsDecision = true };
+                }
+
+                isFetching = true;
             }
 
             // Another manager may have brought it back.
@@ -255,103 +269,6 @@ public sealed class RejoinOldPrimary(
             && (isStuck || RejoinByRebuild.ErrantOf(mine, theirs, demotion, startedBehind: false).Length > 0);
     }
 
-    /// <summary>A server begins a binary log when it starts, with what it has then: that tells whether it had lost something, and has written since.</summary>
-    private async Task<string> FindUsedAgainAsync(
-        IUnfencedSession old,
-        InstanceSnapshot mine,
-        DemotedInstance demotion,
-        CancellationToken cancellationToken
-    )
-    {
-        if (
-            mine.IsReplica
-            || demotion.PromotedAt.Length == 0
-            || mine.GtidKind is not (GtidKind.Oracle or GtidKind.MariaDb)
-            || !await HasRestartedAsync(mine, demotion, cancellationToken)
-        )
-        {
-            return "";
-        }
-        var began = await NewestLog.ReadBeginningAsync(old, cancellationToken);
-        return began.Length == 0 ? "" : OlderState.UsedAgain(mine, began, demotion.PromotedAt);
-    }
-
-    // The unsent commits of a synchronous primary were never acknowledged, and it has had no standby since.
-    private async Task<string> ProveLossAsync(
-        IUnfencedSession old,
-        InstanceSnapshot mine,
-        InstanceKey primary,
-        DemotedInstance demotion,
-        CancellationToken cancellationToken
-    )
-    {
-        if (demotion.WasLossless && ClusterTopology.CommitsWait(mine))
-        {
-            return "";
-        }
-
-        var hasRestarted = await HasRestartedAsync(mine, demotion, cancellationToken);
-        long?[] forks = [demotion.PromotedAtXid, hasRestarted ? mine.XidMark?.Next : null];
-        var isProven = forks.Min() is { } fork && await old.HasOwnCommitsAsync(primary, fork, cancellationToken);
-        return isProven ? Uncounted : "";
-    }
-
-    // A restart resets settings that were changed at run time, so earlier durability says nothing about later commits.
-    private async Task<bool> WroteAloneAsync(
-        IUnfencedSession old,
-        InstanceSnapshot mine,
-        InstanceKey primary,
-        DemotedInstance demotion,
-        CancellationToken cancellationToken
-    )
-    {
-        var hasRestarted = await HasRestartedAsync(mine, demotion, cancellationToken);
-        var waits = ClusterTopology.CommitsWait(mine) && !mine.SemiSync.GoesOnAlone;
-        if (!hasRestarted || waits)
-        {
-            return false;
-        }
-
-        return mine.Key.Engine == DatabaseEngine.MySql
-            ? await byPosition.CountSinceStartAsync(old, limit: 1, cancellationToken) > 0
-            : mine.XidMark?.Next is { } first && await old.HasOwnCommitsAsync(primary, first, cancellationToken);
-    }
-
-    // MariaDB names only the newest transaction of each domain, so the count starts where the successor was promoted.
-    private static string CountLost(InstanceSnapshot old, string errant, DemotedInstance demotion)
-    {
-        var lost = GtidSet.Parse(old.GtidKind, errant);
-        if (old.GtidKind != GtidKind.MariaDb)
-        {
-            return lost.Amount(lost.Count);
-        }
-
-        var count =
-            demotion.PromotedAt.Length == 0 ? 0 : lost.CountBeyond(GtidSet.Parse(old.GtidKind, demotion.PromotedAt));
-        return count > 0 ? lost.Amount(count) : Uncounted;
-    }
-
-    // Where the primary that was replaced began is of interest only if it has begun anew since.
-    private async Task<bool> StartedBehindAsync(
-        InstanceSnapshot mine,
-        InstanceSnapshot theirs,
-        DemotedInstance demotion,
-        CancellationToken cancellationToken
-    ) => OlderState.StartedBehind(mine, theirs) && await HasRestartedAsync(mine, demotion, cancellationToken);
-
-    private async Task<bool> HasRestartedAsync(
-        InstanceSnapshot mine,
-        DemotedInstance demotion,
-        CancellationToken cancellationToken
-    )
-    {
-        if (await store.Recoveries.FindAsync(demotion.RecoveryUid, cancellationToken) is not { } recovery)
-        {
-            return false;
-        }
-        return OldPrimaryRestart.HasHappened(mine, demotion, recovery, time.GetClockMark());
-    }
-
     // After a switchover it restarts as a standby by itself, and must not be stopped in the middle of that.
     private async Task UntilItFollowsAsync(InstanceKey key, CancellationToken cancellationToken)
     {
@@ -395,7 +312,7 @@ public sealed class RejoinOldPrimary(
             member.Snapshot,
             theirs,
             setBackWait,
-            await StartedBehindAsync(member.Snapshot, theirs, demotion, cancellationToken),
+            await history.StartedBehindAsync(member.Snapshot, theirs, demotion, cancellationToken),
             isDown: true,
             cancellationToken
         );
@@ -490,7 +407,7 @@ public sealed class RejoinOldPrimary(
                     ticket.Uid,
                     old,
                     theirs.Key,
-                    await HasRestartedAsync(mine, demotion, cancellationToken),
+                    await history.HasRestartedAsync(mine, demotion, cancellationToken),
                     cancellationToken
                 );
         if (position is null)
@@ -503,7 +420,7 @@ public sealed class RejoinOldPrimary(
             {
                 OwnLog = own,
                 Lost = lost,
-                WroteAlone = await WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
+                WroteAlone = await history.WroteAloneAsync(old, mine, theirs.Key, demotion, cancellationToken),
             };
         }
 

@@ -230,7 +230,12 @@ public sealed class SwitchPrimary(
         var doubt = keepsRunning
             ? await CompareAgainAsync(old.Session, final, switchover.Candidate.Key, xid, cancellationToken)
             : null;
-        return PromotionResult.Promoted with { PossibleLoss = doubt, PromotedAtXid = xid };
+        return PromotionResult.Promoted with
+        {
+            PossibleLoss = doubt,
+            PromotedAtXid = xid,
+            FinalGtidSet = final.ExecutedGtidSet,
+        };
     }
 
     /// <returns>Why commits may have been lost; null if the old primary has none after its final position.</returns>

@@ -20,6 +20,9 @@ public sealed record Term(InstanceKey Key, DateTimeOffset At) : StoredRecord
     /// <summary>When a recovery ended that may have left the primary read-only (UTC); null once it is seen writable.</summary>
     public DateTimeOffset? OwedSince { get; init; }
 
+    /// <summary>The transactions that the primary took over at its promotion; empty if they are unknown.</summary>
+    public string Inherited { get; init; } = "";
+
     /// <summary>The cluster was protected, and only failures have happened to it since.</summary>
     public bool IsProtected { get; init; }
 
@@ -30,6 +33,10 @@ public sealed record Term(InstanceKey Key, DateTimeOffset At) : StoredRecord
     /// <summary>Whether a server is the primary, and runs as another process than the one that accepted writes.</summary>
     public bool HasRestarted(InstanceSnapshot server) =>
         server.Key == Key && Process is not null && server.StartedAt is not null && server.StartedAt != Process;
+
+    /// <summary>Whether a server is the protected primary and has restarted as a replica, as a restored backup does.</summary>
+    public bool IsRevertedBy(InstanceSnapshot server) =>
+        IsProtected && !IsClosed && server is { IsReplica: true, IsReadOnly: true } && HasRestarted(server);
 
     /// <summary>Whether a server is the primary, and is read-only because of a restart or an unfinished undo.</summary>
     public bool OwesWritesTo(InstanceSnapshot server) =>

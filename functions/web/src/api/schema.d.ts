@@ -400,6 +400,12 @@ export interface components {
             restartedReadOnly?: boolean;
             /** @description How many restarts were noticed. A setting that changed without one was changed by an operator. */
             restarts?: number;
+            /** @description The latest probe before its last noticed restart, by the manager's clock; null if none was noticed. */
+            startedAfter?: string | null;
+            /** @description It had no source before and after its last restart, which therefore discarded no relay log. */
+            hadNoSourceAtRestart?: boolean;
+            /** @description It was a replica, and has been read-only without a source since a restart. */
+            restartedWithoutSource?: boolean;
             /** @description Transactions of its own that it had as a primary before it restarted, and lacks since: it runs on an older state. Empty for none. */
             lostAtRestart?: string;
             /** @description Transactions that it had received from its source, and dropped with its relay log; empty for none. */

@@ -1,0 +1,45 @@
+using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Planning;
+
+/// <summary>
+/// A protected primary that had no replica at its last check. WAL positions and MariaDB's GTIDs include commits that
+/// still wait, so its position overstates what it has acknowledged.
+/// </summary>
+static class StarvedPrimary
+{
+    // A wait is measured between probes, and has begun up to a polling interval earlier.
+    static readonly TimeSpan LongestPoll = TimeSpan.FromMinutes(1);
+
+    /// <summary>The part of the old primary's transactions that its successor must have, besides those of the replicas.</summary>
+    public static GtidSet FindAcknowledged(FailoverContext context, GtidSet logged)
+    {
+        if (
+            !IsStarved(context)
+            || !context.Tree.Where(context.IsDirect).All(replica => HasKeptAll(replica, context.Old))
+        )
+        {
+            return logged;
+        }
+
+        // Its predecessor acknowledged these, and the replicas may not have fetched them yet.
+        return
+            GtidSet.TryParse(logged.Kind, context.Old.InheritedGtidSet, out var inherited) && logged.Contains(inherited)
+            ? inherited
+            : logged;
+    }
+
+    static bool IsStarved(FailoverContext context) =>
+        context is { Kind: RecoveryKind.DeadPrimary, Old.HoldsProtectedTerm: true }
+        && context.Old.Snapshot.SemiSync is { SourceActive: true, ConnectedReplicas: 0, GoesOnAlone: false };
+
+    // The replica that acknowledged the last commit may have starved the primary by crashing.
+    static bool HasKeptAll(ClusterMember replica, ClusterMember primary) =>
+        replica.IsLastCheckValid
+        && (
+            replica.Key.Engine != DatabaseEngine.MySql
+            || replica.HadNoSourceAtRestart
+            || replica.FindStart() + LongestPoll < primary.Snapshot.SeenAt - primary.CommitWait
+        );
+}

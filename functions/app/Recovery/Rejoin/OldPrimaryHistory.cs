@@ -1,0 +1,127 @@
+using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Recovery.Rejoin;
+
+/// <summary>Finds out what has happened to a demoted primary's data since its failure. It changes nothing.</summary>
+public sealed class OldPrimaryHistory(FleetStore store, RejoinByPosition byPosition, TimeProvider time)
+{
+    private const string Uncounted = "At least 1 transaction";
+
+    /// <summary>What a restored server has written under the GTIDs of transactions that it had lost; empty for nothing.</summary>
+    public async Task<string> FindUsedAgainAsync(
+        IUnfencedSession old,
+        InstanceSnapshot mine,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    )
+    {
+        var began = mine.IsReplica ? "" : await ReadBeginningAsync(old, mine, demotion, cancellationToken);
+        return began.Length == 0 ? "" : OlderState.UsedAgain(mine, began, demotion.PromotedAt);
+    }
+
+    /// <summary>What a server started with, if it is a replica that still lacks transactions of its own; otherwise null.</summary>
+    public async Task<string?> FindStaleStartAsync(
+        IUnfencedSession old,
+        InstanceSnapshot mine,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    )
+    {
+        var began = mine.IsReplica ? await ReadBeginningAsync(old, mine, demotion, cancellationToken) : "";
+        return began.Length > 0 && OlderState.StillLacksOwn(mine, began, demotion.PromotedAt) ? began : null;
+    }
+
+    /// <summary>The loss that a PostgreSQL server proves, in words; empty without proof.</summary>
+    public async Task<string> ProveLossAsync(
+        IUnfencedSession old,
+        InstanceSnapshot mine,
+        InstanceKey primary,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    )
+    {
+        // The unsent commits of a synchronous primary were never acknowledged, and it has had no standby since.
+        if (demotion.WasLossless && ClusterTopology.CommitsWait(mine))
+        {
+            return "";
+        }
+
+        var hasRestarted = await HasRestartedAsync(mine, demotion, cancellationToken);
+        long?[] forks = [demotion.PromotedAtXid, hasRestarted ? mine.XidMark?.Next : null];
+        var isProven = forks.Min() is { } fork && await old.HasOwnCommitsAsync(primary, fork, cancellationToken);
+        return isProven ? Uncounted : "";
+    }
+
+    /// <summary>Whether it has committed without a replica since a restart, which resets the run-time settings.</summary>
+    public async Task<bool> WroteAloneAsync(
+        IUnfencedSession old,
+        InstanceSnapshot mine,
+        InstanceKey primary,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    )
+    {
+        var hasRestarted = await HasRestartedAsync(mine, demotion, cancellationToken);
+        var waits = ClusterTopology.CommitsWait(mine) && !mine.SemiSync.GoesOnAlone;
+        if (!hasRestarted || waits)
+        {
+            return false;
+        }
+
+        return mine.Key.Engine == DatabaseEngine.MySql
+            ? await byPosition.CountSinceStartAsync(old, limit: 1, cancellationToken) > 0
+            : mine.XidMark?.Next is { } first && await old.HasOwnCommitsAsync(primary, first, cancellationToken);
+    }
+
+    /// <summary>The amount of errant transactions. MariaDB names only the newest, so the count starts at the promotion.</summary>
+    public static string CountLost(InstanceSnapshot old, string errant, DemotedInstance demotion)
+    {
+        var lost = GtidSet.Parse(old.GtidKind, errant);
+        if (old.GtidKind != GtidKind.MariaDb)
+        {
+            return lost.Amount(lost.Count);
+        }
+
+        var count =
+            demotion.PromotedAt.Length == 0 ? 0 : lost.CountBeyond(GtidSet.Parse(old.GtidKind, demotion.PromotedAt));
+        return count > 0 ? lost.Amount(count) : Uncounted;
+    }
+
+    /// <summary>Whether it has restarted with less WAL than its successor had at the promotion.</summary>
+    public async Task<bool> StartedBehindAsync(
+        InstanceSnapshot mine,
+        InstanceSnapshot theirs,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    ) => OlderState.StartedBehind(mine, theirs) && await HasRestartedAsync(mine, demotion, cancellationToken);
+
+    /// <summary>Whether it has restarted since it failed.</summary>
+    public async Task<bool> HasRestartedAsync(
+        InstanceSnapshot mine,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await store.Recoveries.FindAsync(demotion.RecoveryUid, cancellationToken) is not { } recovery)
+        {
+            return false;
+        }
+        return OldPrimaryRestart.HasHappened(mine, demotion, recovery, time.GetClockMark());
+    }
+
+    private async Task<string> ReadBeginningAsync(
+        IUnfencedSession old,
+        InstanceSnapshot mine,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    )
+    {
+        var isComparable = demotion.PromotedAt.Length > 0 && mine.GtidKind is GtidKind.Oracle or GtidKind.MariaDb;
+        return isComparable && await HasRestartedAsync(mine, demotion, cancellationToken)
+            ? await NewestLog.ReadBeginningAsync(old, cancellationToken)
+            : "";
+    }
+}
