@@ -3,12 +3,14 @@
  *
  * Each manager and replica is a voter that can renew the primary's write lease. Any answer can be lost, and one at a
  * time can be late, which covers every partition, including one-way cuts. Manager 0 runs the failover. Manager 1 does
- * not know of it: either it has a store of its own, or manager 0 has lost the shared one (`shared_store`).
+ * not know of it: either it has a store of its own, or manager 0 has lost the shared one (`shared_store`). With
+ * `both_know`, it does.
  *
  *   G1_one_writer   The primary accepts no writes once a successor is promoted.
  *   G9_keeps_going  A primary that half of its replicas confirm is not suspended, whatever the managers do.
  *
- * The model assumes that the agent keeps running, its witnesses do not change, and stopped receivers stay stopped.
+ * The model assumes that the agent keeps running and that its witnesses do not change. Stopped receivers stay stopped
+ * until the promotion. With `replica_restarts`, a restart may then start one again, as it does on MySQL and MariaDB.
  */
 
 #define TERM 2
@@ -16,7 +18,9 @@
 #define CURRENT(v) (left[v] > 0)
 #define CONFIRMATIONS (CURRENT(2) + CURRENT(3) + CURRENT(4) + CURRENT(5))
 #define STOPPED (HAS(stopped, 2) + HAS(stopped, 3) + HAS(stopped, 4) + HAS(stopped, 5))
-#define RENEWS(v) ((v) == 0 -> !failingOver || !lease_withheld : !HAS(stopped, v) || !lease_asks_replicas)
+#define KNOWS(v) ((v) == 0 || ((v) == 1 && both_know))
+#define IS_HEARD(v) (HAS(restarted, v) && (!lease_same_process || !suspended || CURRENT(0) || CURRENT(1)))
+#define RENEWS(v) (KNOWS(v) -> !failingOver || !lease_withheld : !HAS(stopped, v) || IS_HEARD(v) || !lease_asks_replicas)
 
 #define BY_REPLICAS (lease_by_replicas && (lease_needs_half -> 2 * CONFIRMATIONS >= lease_replicas : CONFIRMATIONS > 0))
 #define BY_MANAGERS (lease_all_managers -> CURRENT(0) && CURRENT(1) : CURRENT(0) || CURRENT(1))
@@ -35,7 +39,7 @@ inline enforce() {
 
 proctype Lease() {
     byte left[VOTERS]; /* The ticks for which each voter's latest answer still counts. */
-    byte stopped, waited, voter;
+    byte stopped, restarted, waited, voter;
     byte late = VOTERS, lateLeft;
     bool failingOver, promoted, suspended;
 
@@ -51,6 +55,9 @@ proctype Lease() {
         :: voter >= 2 && voter < 2 + lease_replicas && failingOver && waited == 0 ->
             stopped = stopped | ONLY(voter);
             printf("manager 0 stops the receiver of voter %d\n", voter)
+        :: replica_restarts && promoted && HAS(stopped, voter) ->
+            restarted = restarted | ONLY(voter);
+            printf("the server of voter %d restarts\n", voter)
         :: else
         fi;
         enforce()

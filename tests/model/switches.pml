@@ -60,9 +60,12 @@ SAFEGUARD(lease_withheld)            /* A manager that runs a failover does not 
 SAFEGUARD(lease_from_request)        /* An answer counts from its request, not from its arrival. */
 SAFEGUARD(lease_waited_out)          /* The promotion waits a whole term after the receivers have stopped. */
 SAFEGUARD(lease_by_replicas)         /* Replicas can renew the lease without a manager. */
+SAFEGUARD(lease_same_process)        /* A restarted replica wakes a suspended primary only if a manager agrees. */
 SETTING(agents, 0)                   /* Checks the write lease instead of the rest of the protocol. */
 SETTING(lease_replicas, 3)           /* From 1 to 4. */
 SETTING(shared_store, 0)             /* Manager 1 has the shared store, and manager 0 has lost it. */
+SETTING(both_know, 0)                /* Both managers have the shared store. */
+SETTING(replica_restarts, 0)         /* After the promotion, a replica restarts before it is repointed. */
 SETTING(reach_resume, 0)             /* Goal: a suspended primary resumes. */
 
 /* An interrupted promotion (doubt.pml) */
