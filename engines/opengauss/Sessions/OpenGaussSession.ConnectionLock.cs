@@ -14,6 +14,9 @@ internal sealed partial class OpenGaussSession
 {
     private static readonly TimeSpan RefusalPause = TimeSpan.FromMilliseconds(200);
 
+    // A free standby finds its source well within this time.
+    private static readonly TimeSpan SearchTime = TimeSpan.FromSeconds(3);
+
     private readonly ConnectionPins _pins = new(look, client, options, logger);
     private bool _isPinned;
 
@@ -52,7 +55,13 @@ internal sealed partial class OpenGaussSession
         // An old primary whose agent answers is fenced or hands over its role, so a free standby needs no pin then.
         var isLocked = instance.ConnectionMode != ConnectionMode.ConnectionPolling;
         var mayReturn = look.Memory(key).Source is { } old && old != source && !look.Memory(old).AgentAnswers;
-        if (!isLocked && !mayReturn)
+
+        // A standby that has restarted keeps its lock, but reports none.
+        var isFree =
+            !isLocked
+            && !mayReturn
+            && await UntilAsync(now => look.Follows(key, now, source), SearchTime, cancellationToken);
+        if (isFree)
         {
             return;
         }
