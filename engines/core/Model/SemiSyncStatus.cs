@@ -36,6 +36,9 @@ public sealed record SemiSyncStatus
     /// <summary>The wait point is after the binary log sync and before the storage commit (lossless).</summary>
     public bool IsLossless { get; init; }
 
+    /// <summary>MariaDB runs with init_rpl_role = SLAVE, and discards its last commits when it restarts after a crash.</summary>
+    public bool TruncatesAfterCrash { get; init; }
+
     /// <summary>A commit waits until a standby has replayed it: synchronous_commit is remote_apply.</summary>
     public bool WaitsForReplay { get; init; }
 

@@ -19,6 +19,10 @@ internal static class CommitLacks
         "rpl_semi_sync_slave_enabled",
     ];
 
+    // It lets a primary without an agent rejoin, so it is no risk outside a protected cluster. It discards acknowledged
+    // commits too, and the replica that has them discards its relay log if it crashes as well.
+    private static readonly SettingRisk Truncation = new("init_rpl_role", "SLAVE", "", "init_rpl_role=MASTER");
+
     public static IEnumerable<ProtectionLack> Of(ProtectionFacts facts) =>
         OfPrimary(facts.Topology)
             .Concat(OfPolicy(facts.Topology))
@@ -134,6 +138,7 @@ internal static class CommitLacks
     private static IEnumerable<ProtectionLack> OfDurability(InstanceSnapshot server) =>
         server
             .Risks.Where(risk => DurabilitySettings.Contains(risk.Setting))
+            .Concat(server.SemiSync.TruncatesAfterCrash ? [Truncation] : [])
             .Select(risk => new ProtectionLack(
                 LackCode.WeakDurability,
                 $"With {risk.Setting}={risk.Value}, a crash can lose commits.",

@@ -44,6 +44,7 @@ internal static class ProbeStatements
         "Rpl_semi_sync_master_yes_tx",
         "Rpl_semi_sync_source_wait_sessions",
         "Rpl_semi_sync_source_yes_tx",
+        "Rpl_status",
         "wsrep_local_state_comment",
         "wsrep_incoming_addresses",
         "wsrep_cluster_state_uuid",

@@ -40,6 +40,8 @@ internal static class SemiSyncReader
                 values.Number(0, "Rpl_semi_sync_source_wait_sessions", "Rpl_semi_sync_master_wait_sessions") > 0
                     ? values.Text("Rpl_semi_sync_source_yes_tx", "Rpl_semi_sync_master_yes_tx")
                     : null,
+            // MariaDB shows init_rpl_role only as this status.
+            TruncatesAfterCrash = values.Text("Rpl_status") is not ("" or "AUTH_MASTER"),
             Priority = priority,
         };
 

@@ -2495,6 +2495,8 @@ export interface components {
             goesOnAlone?: boolean;
             /** @description The wait point is after the binary log sync and before the storage commit (lossless). */
             isLossless?: boolean;
+            /** @description MariaDB runs with init_rpl_role = SLAVE, and discards its last commits when it restarts after a crash. */
+            truncatesAfterCrash?: boolean;
             /** @description A commit waits until a standby has replayed it: synchronous_commit is remote_apply. */
             waitsForReplay?: boolean;
             /** @description The replica side was enabled after the receiver connected, and takes effect when it reconnects. */
