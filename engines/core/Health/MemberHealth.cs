@@ -5,7 +5,7 @@ namespace Ham4Db.Core.Health;
 /// <summary>The part of <see cref="HealthVerdict"/> that concerns the members other than the primary.</summary>
 public static class MemberHealth
 {
-    private const int MostNamed = 3;
+    private const int MostNamed = 5;
     private const string ShowAgents = "ham4db agents";
 
     /// <summary>A member's problem is the first rule that applies to it.</summary>

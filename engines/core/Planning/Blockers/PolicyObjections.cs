@@ -141,7 +141,7 @@ static class PolicyObjections
                 ?? "its position is unknown";
             yield return new(
                 BlockerCode.DataLoss,
-                $"{candidate.Key} lacks known transactions ({missing}) and the policy allows no known loss."
+                $"{candidate.Key} lacks known transactions ({missing}) and the policy allows no known loss. To accept the loss, set DataLossPolicy to prefer."
             );
         }
 
@@ -169,10 +169,11 @@ static class PolicyObjections
         }
         else if (LossEstimate.WhyUncertain(context) is { } why)
         {
-            yield return new(
-                BlockerCode.UnreachableSibling,
-                $"{why}: the policy allows no loss. Bring one of them back, or force the failover."
-            );
+            var remedy =
+                old.IsLastCheckValid && context.Tree.All(member => member.IsLastCheckValid)
+                    ? "Force the failover to accept that."
+                    : "Bring one of them back, or force the failover.";
+            yield return new(BlockerCode.UnreachableSibling, $"{why}: the policy allows no loss. {remedy}");
         }
         if (candidate.FilteredBy is { } filtered)
         {
