@@ -79,9 +79,9 @@ sealed record AnalysisInput
         Snapshot.GroupName.Length > 0
         && !Snapshot.GroupMemberState.Equals("OFFLINE", StringComparison.OrdinalIgnoreCase);
 
-    // A primary that restarted read-only has no commits that could wait. It is made writable if replicas follow it.
+    // A primary that restarted read-only has no commits that could wait. It is made writable if its replicas follow it.
     public bool WaitsSemiSync =>
-        !(RestartedReadOnly && Replicating > 0)
+        !(RestartedReadOnly && (Replicating > 0 || Replicas == 0))
         && Snapshot.SemiSync is { SourceEnabled: true, SourceActive: true, WaitForReplicaCount: > 0 };
     public bool TooFewSemiSync => Snapshot.SemiSync.ConnectedReplicas < Snapshot.SemiSync.WaitForReplicaCount;
     public bool TooManySemiSync => Snapshot.SemiSync.ConnectedReplicas > Snapshot.SemiSync.WaitForReplicaCount;

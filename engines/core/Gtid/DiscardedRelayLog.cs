@@ -4,7 +4,7 @@ namespace Ham4Db.Core.Gtid;
 
 /// <summary>
 /// Remembers transactions that a replica had received and has lost. On MariaDB, <c>STOP SLAVE; START SLAVE</c> is enough
-/// for that. The source did commit them, so a successor that lacks them has lost data.
+/// for that, and any replica loses them when it is restored from a backup. The source did commit them, so a successor that lacks them has lost data.
 /// </summary>
 public static class DiscardedRelayLog
 {
@@ -15,7 +15,8 @@ public static class DiscardedRelayLog
     {
         if (
             now.GtidKind == GtidKind.None
-            || now.Replication is not { IsConnected: false, UsesWal: false } channel
+            || now.Key.Engine == DatabaseEngine.OpenGauss
+            || now.Replication is not { IsConnected: false } channel
             || before.Snapshot.Replication is not { } earlier
             || earlier.Source != channel.Source
         )
@@ -23,7 +24,9 @@ public static class DiscardedRelayLog
             return "";
         }
 
-        var had = Read(earlier.RetrievedGtidSet).Union(Read(before.DiscardedGtidSet));
+        // Received WAL can end in a partial record, so only what a standby has replayed counts.
+        var seen = channel.UsesWal ? before.Snapshot.ExecutedGtidSet : earlier.RetrievedGtidSet;
+        var had = Read(seen).Union(Read(before.DiscardedGtidSet));
         var has = Read(channel.RetrievedGtidSet).Union(Read(now.ExecutedGtidSet));
         return had.Subtract(has).ToString();
 

@@ -32,4 +32,15 @@ public sealed record DesiredState : StoredRecord
             .Select(group => group.Key)
             .FirstOrDefault(("", null));
     }
+
+    /// <summary>
+    /// The state after a change of the primary. Ham4Db turns off the old primary's waiting, which must not look like an
+    /// operator's choice if that server gets its role back.
+    /// </summary>
+    public DesiredState AfterPromotion() =>
+        this with
+        {
+            Revision = Revision + 1,
+            Durability = Durability with { ConfirmedAtRestart = null },
+        };
 }

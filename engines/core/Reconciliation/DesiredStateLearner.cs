@@ -155,7 +155,8 @@ public static class DesiredStateLearner
 
         entry = LearnSettings(entry ?? new DesiredMember { Key = member.Key }, member);
         var source = topology.SourceOf(member.Key)?.Key ?? channel.Source;
-        var hasMissedChange = source == replaced && !(member.IsLastCheckValid && channel.IsRunning);
+        var isFormerPrimary = source == replaced || topology.SourceOf(member.Key) is { IsDemoted: true };
+        var hasMissedChange = isFormerPrimary && !(member.IsLastCheckValid && channel.IsRunning);
         var isOnFormerPrimary = (hasMissedChange || source == entry.FormerSource) && source != topology.Primary!.Key;
         return entry with
         {

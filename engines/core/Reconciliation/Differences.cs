@@ -105,5 +105,9 @@ public static class Differences
 
     private static bool IsStoppedOnPurpose(ReplicationStatus channel) =>
         channel is { Applier: ReplicationThreadState.Stopped, ApplierErrorNumber: 0 }
-        || (channel.Receiver == ReplicationThreadState.Stopped && !MemberDifferences.HasGivenUp(channel));
+        || (
+            channel.Receiver == ReplicationThreadState.Stopped
+            && !MemberDifferences.HasGivenUp(channel)
+            && !MemberDifferences.IsRefused(channel)
+        );
 }

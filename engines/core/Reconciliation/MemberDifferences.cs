@@ -8,6 +8,8 @@ namespace Ham4Db.Core.Reconciliation;
 internal static partial class MemberDifferences
 {
     private const int AccessDenied = 1045;
+    private const int SourceCannotSend = 1236;
+    private const int SourceCannotSendOnMySql8 = 13114;
     private const int LongestReceiverTimeoutSeconds = 3600;
 
     public static IEnumerable<Difference> Of(
@@ -155,6 +157,14 @@ internal static partial class MemberDifferences
     /// <summary>Whether both replication threads were started, even if the source cannot be reached.</summary>
     public static bool IsStarted(ReplicationStatus channel) =>
         channel is { Receiver: not ReplicationThreadState.Stopped, Applier: not ReplicationThreadState.Stopped };
+
+    /// <summary>Whether the receiver stopped because the source cannot send what follows the replica's position.</summary>
+    public static bool IsRefused(ReplicationStatus channel) =>
+        channel
+            is {
+                Receiver: ReplicationThreadState.Stopped,
+                ReceiverErrorNumber: SourceCannotSend or SourceCannotSendOnMySql8
+            };
 
     /// <summary>Whether the receiver stopped after its last attempt to connect, and not by an operator's command.</summary>
     public static bool HasGivenUp(ReplicationStatus channel) =>

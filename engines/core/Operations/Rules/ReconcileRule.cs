@@ -24,7 +24,8 @@ internal static class ReconcileRule
             );
         }
 
-        foreach (var difference in safe)
+        // A former source may refuse the replica, so the move comes before any start.
+        foreach (var difference in safe.OrderBy(difference => difference.Kind != DifferenceKind.FormerSource))
         {
             draft.Warn(difference.Description);
             Repair(context, draft, difference.Kind);

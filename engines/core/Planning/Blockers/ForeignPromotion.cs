@@ -19,6 +19,17 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
         IReadOnlyCollection<InstanceKey> own
     )
     {
+        // A successor that has restarted is read-only, but the old primary still shows that it was replaced.
+        if (
+            topology.Members.GetValueOrDefault(plan.OldPrimary) is { IsLastCheckValid: true }
+            && topology.SourceOf(plan.OldPrimary) is { Snapshot.IsReplica: false } source
+            && !own.Contains(source.Key)
+            && plan.Verdicts.Any(v => v.Instance == source.Key && v.Exclusion != ExclusionCause.NotAReplica)
+        )
+        {
+            return Of(source.Key);
+        }
+
         // These were replicas when it was planned, also one that is still noted as demoted. That may have been fenced since, and a takeover can wait.
         var promoted = plan
             .Steps.Where(s => s.Kind == PlanStepKind.Repoint && !own.Contains(s.Target))

@@ -37,10 +37,6 @@ sealed class Acknowledgers
     // The snapshot of a fenced openGauss is newer than its last commit, and lists no clients.
     bool IsFenced => _primary.Condition?.State == ServerState.Fenced;
 
-    // What a restart has discarded of a known final position is a known loss, and needs no suspicion.
-    bool MayForgetAtRestart =>
-        !_isFinalKnown && (_primary.Key.Engine == DatabaseEngine.MySql || !_primary.SemiSync.IsLossless);
-
     IReadOnlyList<ReplicationClient> Clients => _primary.ReplicationClients ?? [];
 
     /// <summary>Describes each possible acknowledger that is not a reachable member.</summary>
@@ -60,7 +56,7 @@ sealed class Acknowledgers
         [
             .. _direct
                 .Where(member => member is { IsLastCheckValid: true, HadNoSourceAtRestart: false })
-                .Where(member => MayForgetAtRestart && IsWaitedFor(member))
+                .Where(member => MayForgetAtRestart(member) && IsWaitedFor(member))
                 .Where(member =>
                     member.FindStart() > _primary.SeenAt + ProbeRound || HasRestartedWithoutPrimary(member)
                 )
@@ -85,6 +81,15 @@ sealed class Acknowledgers
                 .Where(member => IsWaitedFor(member) && IsListed(member))
                 .Select(member => member.Key),
         ];
+
+    // What a restart has discarded of a known final position is a known loss, and needs no suspicion.
+    bool MayForgetAtRestart(ClusterMember member) =>
+        !_isFinalKnown
+        && (
+            _primary.Key.Engine == DatabaseEngine.MySql
+            || !_primary.SemiSync.IsLossless
+            || member.DiscardedGtidSet.Length > 0
+        );
 
     // The desired state is learned only while the primary responds. This sees a restart that the uptime is too coarse for.
     bool HasRestartedWithoutPrimary(ClusterMember member) =>

@@ -96,7 +96,11 @@ static class LossEstimate
         var old = context.Old;
         if (!ClusterTopology.CommitsWait(old.Snapshot) || old.Snapshot.GroupName.Length > 0)
         {
-            return null;
+            // A restart has reset the settings of a protected primary, and its list of replicas.
+            var absent = context.Tree.FirstOrDefault(member => context.IsDirect(member) && !member.IsLastCheckValid);
+            return old is { HoldsProtectedTerm: true, RestartedReadOnly: true } && absent is not null
+                ? $"{absent.Key}, which may hold the only copy of a commit of {old.Key}, cannot be reached"
+                : null;
         }
         var waited = old.Snapshot.SemiSync.WaitForReplicaCount;
         var acknowledgers = new Acknowledgers(context);

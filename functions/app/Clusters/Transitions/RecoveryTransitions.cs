@@ -170,6 +170,10 @@ internal static class RecoveryTransitions
                     ? alias
                     : state.FormerAlias,
             Term = TermAfter(state, closed, now),
+            Desired =
+                closed.Kind.ChangesPrimary() && closed.Successor is not null
+                    ? state.Desired.AfterPromotion()
+                    : state.Desired,
             Announced = outcome.IsSuccessful
                 ? [.. state.Announced.Where(d => d.Instance != closed.Failed)]
                 : state.Announced,

@@ -3,6 +3,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.History;
+using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
@@ -16,6 +17,7 @@ namespace Ham4Db.Functions.Recovery.Rejoin;
 public sealed class RejoinByRebuild(
     EngineRegistry engines,
     FleetStore store,
+    TopologyReader reader,
     RecoveryTimeline timeline,
     DataOwnership ownership,
     LostTransactions lost
@@ -58,7 +60,7 @@ public sealed class RejoinByRebuild(
             StartedBehind = startedBehind,
             CommitsWaited =
                 demotion.WasLossless
-                && HasRunSince(successor, demotion)
+                && await KeepsItsCommitsAsync(ticket, successor, demotion, cancellationToken)
                 && await WaitedLastAsync(ticket, old, cancellationToken),
             Server = new(key, old, IsRunning: false),
         };
@@ -208,9 +210,36 @@ public sealed class RejoinByRebuild(
         || own.Commits == 0
         || (own is { Commits: not null, AreBeforeRestart: true } && demotion.WasLossless);
 
-    // A successor that has restarted may have been restored. The former primary may then hold the only copy of its commits.
-    private static bool HasRunSince(InstanceSnapshot successor, DemotedInstance demotion) =>
-        successor.FindStart() <= demotion.At;
+    // A successor that has restarted may have been restored, and the former primary may then hold the only copy of its
+    // commits. A standby that has followed it since the failover could not stream from a restored one.
+    private async Task<bool> KeepsItsCommitsAsync(
+        FencingToken ticket,
+        InstanceSnapshot successor,
+        DemotedInstance demotion,
+        CancellationToken cancellationToken
+    )
+    {
+        if (successor.FindStart() <= demotion.At)
+        {
+            return true;
+        }
+
+        var topology = await reader.ProbeAsync(
+            ticket.ClusterId,
+            Evidence.Patient,
+            dead: demotion.Key,
+            cancellationToken
+        );
+        return GtidSet.TryParse(successor.GtidKind, demotion.PromotedAt, out var promoted)
+            && promoted is WalSet { IsEmpty: false } wal
+            && topology
+                .ReplicasOf(successor.Key)
+                .Any(standby =>
+                    standby is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }
+                    && standby.FindStart() <= demotion.At
+                    && WalSet.Parse(standby.Snapshot.ExecutedGtidSet).End >= wal.End
+                );
+    }
 
     // A fenced openGauss shows no settings, and its stored snapshot keeps those that it had as a primary.
     private async Task<bool> WaitedLastAsync(
