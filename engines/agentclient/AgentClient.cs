@@ -140,6 +140,21 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
+    /// <summary>Offers an agent the term of its cluster, or only reads if there is no content.</summary>
+    /// <returns>The term that the agent has.</returns>
+    public Task<KeptTerm> KeepTermAsync(
+        AgentAddress agent,
+        KeptTerm term,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.KeepTermAsync(term, cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+
     /// <summary>Takes a step with a lease; null from an agent that is too old to know leases.</summary>
     public async Task<LeaseState?> LeaseAsync(
         AgentAddress agent,

@@ -14,6 +14,7 @@ internal class StateStore
     private readonly string _operations;
     private readonly string _state;
     private readonly string _lease;
+    private readonly string _term;
 
     public StateStore(string folder)
     {
@@ -21,6 +22,7 @@ internal class StateStore
         _operations = Path.Combine(folder, "operations");
         _state = Path.Combine(folder, "state.json");
         _lease = Path.Combine(folder, "lease.json");
+        _term = Path.Combine(folder, "term.json");
         if (!Directory.Exists(folder))
         {
             Directory.CreateDirectory(folder, Own);
@@ -32,6 +34,10 @@ internal class StateStore
     public StoredState LoadState() => Load(_state, new(0, null, null), StoredJson.Default.StoredState);
 
     public StoredLease LoadLease() => Load(_lease, new([]), StoredJson.Default.StoredLease);
+
+    public StoredTerm LoadTerm() => Load(_term, new("", 0, 0, []), StoredJson.Default.StoredTerm);
+
+    public void SaveTerm(StoredTerm term) => Write(_term, term, StoredJson.Default.StoredTerm);
 
     public void SaveLease(StoredLease lease) => Write(_lease, lease, StoredJson.Default.StoredLease);
 

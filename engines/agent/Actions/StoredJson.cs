@@ -7,4 +7,5 @@ namespace Ham4Db.OpenGaussAgent.Actions;
 [JsonSerializable(typeof(StoredLease))]
 [JsonSerializable(typeof(StoredOperation))]
 [JsonSerializable(typeof(StoredState))]
+[JsonSerializable(typeof(StoredTerm))]
 internal sealed partial class StoredJson : JsonSerializerContext;

@@ -19,6 +19,7 @@ internal static class AgentLogic
             .AddSingleton<InstanceDescriber>()
             .AddSingleton<OperationDesk>()
             .AddSingleton<LeaseTable>()
+            .AddSingleton<TermFile>()
             .AddSingleton<ActionRunner>()
             .AddSingleton<RebuildJournal>()
             .AddSingleton<RebuildActions>()

@@ -13,6 +13,7 @@ internal sealed class InstanceAgentService(
     ActionRunner runner,
     OperationDesk desk,
     LeaseTable leases,
+    TermFile term,
     IDatabase database,
     ServerProof proof,
     BackupDonor? donor = null
@@ -31,6 +32,12 @@ internal sealed class InstanceAgentService(
         var state = leases.Apply(request);
         state.Promotion = desk.PromotionId;
         return Task.FromResult(state);
+    }
+
+    public override Task<KeptTerm> KeepTerm(KeptTerm request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        return Task.FromResult(term.Keep(request));
     }
 
     public override Task<Operation> Act(ActRequest request, ServerCallContext context)

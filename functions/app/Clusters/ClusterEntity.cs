@@ -495,7 +495,7 @@ public sealed partial class ClusterEntity(
         while (true)
         {
             var (state, version) = await store.States.GetVersionedAsync(Key.ClusterId, CancellationToken.None);
-            var decided = await decide(state);
+            var decided = TermCopy.Revise(state, await decide(state));
             AssertInvariants(state, decided);
             if (
                 !ReferenceEquals(decided, state)

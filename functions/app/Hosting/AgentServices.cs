@@ -17,6 +17,7 @@ internal static class AgentServices
             .AddSingleton<WitnessRelay>()
             .AddSingleton<MisdirectedAgents>()
             .AddSingleton<AgentTestimony>()
+            .AddSingleton<AgentTerms>()
             .AddSingleton<RebuildAgents>()
             .AddSingleton<DataOwnership>()
             .AddSingleton<AgentReportRules>()

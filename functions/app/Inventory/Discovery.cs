@@ -5,6 +5,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.Store;
 
@@ -117,6 +118,40 @@ public sealed class Discovery(
         {
             var (known, _) = await FindElsewhereAsync(snapshot, current, cancellationToken);
             return known is null ? await AddAsync(snapshot, clusterId, current, cancellationToken) : null;
+        }
+    }
+
+    /// <summary>Makes a former primary a member without probing it, because it may be down or suspended.</summary>
+    /// <param name="clusterId">The cluster.</param>
+    /// <param name="demotion">What is known of the server.</param>
+    /// <param name="sibling">Any member of the cluster.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public async Task ExpectAsync(
+        string clusterId,
+        DemotedInstance demotion,
+        InstanceSnapshot sibling,
+        CancellationToken cancellationToken
+    )
+    {
+        var directory = await store.Directory.GetAsync(cancellationToken);
+        if (directory.Find(demotion.Key) is not { } entry)
+        {
+            var unseen = UnseenSource.Of(demotion, sibling, time.GetUtcNow());
+            await AddAsync(unseen, clusterId, directory, cancellationToken);
+            return;
+        }
+
+        // Without a source it was discovered as a cluster of its own. One that is in use there is left alone.
+        var members = await store.Members.ListAsync(entry.ClusterId, cancellationToken);
+        if (
+            entry.ClusterId != clusterId
+            && members is [{ Snapshot.IsReadOnly: true } alone]
+            && demotion.Matches(alone.Snapshot)
+            && !demotion.IsReplacedBy(alone.Snapshot)
+        )
+        {
+            await AddAsync(alone, clusterId, directory, cancellationToken);
+            await store.Members.RemoveAsync(entry.ClusterId, alone.Key, cancellationToken);
         }
     }
 

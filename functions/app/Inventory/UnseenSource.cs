@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Inventory;
 
@@ -40,4 +41,25 @@ public static class UnseenSource
             ),
         };
     }
+
+    /// <summary>Makes it of a demotion that the agents have kept. It had at least what its successor took over.</summary>
+    public static ClusterMember Of(DemotedInstance demotion, InstanceSnapshot sibling, DateTimeOffset now) =>
+        new()
+        {
+            Snapshot = new InstanceSnapshot
+            {
+                Key = demotion.Key,
+                SeenAt = demotion.At,
+                Flavor = sibling.Flavor,
+                Version = sibling.Version,
+                LogBin = true,
+                GtidKind = sibling.GtidKind,
+                ExecutedGtidSet = demotion.PromotedAt,
+            },
+            IsLastCheckValid = false,
+            LastChecked = now,
+            LastCheckError = "The former primary has not responded to this manager.",
+            IsUnseen = true,
+            IsExpected = true,
+        };
 }

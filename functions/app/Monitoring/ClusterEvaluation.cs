@@ -17,6 +17,7 @@ public sealed class ClusterEvaluation(
     MonitoredCluster cluster,
     FullProbes probes,
     RecoveryTrigger trigger,
+    TermExchange terms,
     OrphanedWork orphans,
     UnsettledWork unsettled,
     StalledWork stalls,
@@ -122,6 +123,17 @@ public sealed class ClusterEvaluation(
         }
 
         var record = await writer.DescribeAsync(topology, findings, cancellationToken);
+        if (terms.IsReadDue())
+        {
+            // Silent agents must not delay the verdict.
+            await writer.WriteAsync(record, topology, cancellationToken);
+            if (await terms.TryAdoptAsync(client, cancellationToken))
+            {
+                return;
+            }
+        }
+
+        terms.Offer();
         await orphans.ResumeAsync(record, topology, client, cancellationToken);
 
         // Anything else that began now would compete with the resumed recovery for the epoch.

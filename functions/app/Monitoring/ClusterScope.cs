@@ -25,6 +25,7 @@ public static class ClusterScope
             .AddScoped<RecoveryTrigger>()
             .AddScoped<OrphanedWork>()
             .AddScoped<UnsettledWork>()
+            .AddScoped<TermExchange>()
             .AddScoped<StalledWork>()
             .AddScoped<Rejoins>()
             .AddScoped<Rebuilds>()

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Protection;
 using Ham4Db.Core.Reconciliation;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Hosts;
@@ -27,6 +28,7 @@ public sealed class Reconciler(
     LostAcknowledgments acknowledgments,
     WriteFence fence,
     EngineRegistry engines,
+    AgentTerms terms,
     StartThrottle starts,
     GlobalSwitchCache globalSwitch,
     Ham4DbOptions options,
@@ -92,7 +94,8 @@ public sealed class Reconciler(
         var desired = MarkInterrupted(topology);
         var isStored = ReferenceEquals(desired, cluster.State.Desired);
         var term = await LearnTermAsync(record, topology, cancellationToken);
-        var agentEpoch = topology.Members.Keys.Max(key => engines.For(key).Control?.EpochOf(key)) ?? 0;
+        var orderEpoch = topology.Members.Keys.Max(key => engines.For(key).Control?.EpochOf(key)) ?? 0;
+        var agentEpoch = Math.Max(orderEpoch, terms.EpochOf(cluster.Id));
         var strays = TermLearner.FindStrays(cluster.State, topology).ToList();
         var hasLearned =
             !isStored || term != cluster.State.Term || agentEpoch > cluster.State.Epoch || strays.Count > 0;

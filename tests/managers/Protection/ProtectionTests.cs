@@ -66,6 +66,24 @@ public sealed class ProtectionTests
 
             await AssertProtectedAsync(cluster);
             await AssertStaysProtectedAsync(cluster, topology.Nodes[1]);
+
+            // Discovery cannot find a former primary that is down, so the new store needs the agents' term for it.
+            var former = topology.Nodes[1];
+            agents[1].Kill();
+            former.Kill();
+            await cluster.WaitAsync("a failover", async () =>
+                (await cluster.Manager.TryGetAsync("api/v2/recoveries"))
+                    ?.EnumerateArray()
+                    .Count(recovery => recovery.GetProperty("status").GetString() == "succeeded") == 2
+            );
+            await cluster.LoseStoreAsync();
+            agents.Add(
+                await AgentExecutable.StartWithUsAsync(
+                    Path.Combine(former.Folder, "agent.json"),
+                    Path.Combine(former.Folder, "agent.log")
+                )
+            );
+            await cluster.CheckUntilAsync();
         }
         finally
         {
@@ -148,6 +166,19 @@ public sealed class ProtectionTests
         await File.WriteAllTextAsync(file, wrong, Token);
         await thirdAgent.RestartAsync();
         await cluster.CheckUntilAsync("agent-unproven", "start-unknown");
+
+        if (flavor.IsMariaDb)
+        {
+            await third.AddSettingsAsync(["init-rpl-role=SLAVE"], Token);
+            await third.StopAsync(cancellationToken: Token);
+            await third.RestartAsync(cancellationToken: Token);
+            await cluster.WaitAsync("the lack", async () =>
+                $"{await manager.TryGetAsync($"api/v2/clusters/{address}")}".Contains(
+                    "With init_rpl_role=SLAVE",
+                    StringComparison.Ordinal
+                )
+            );
+        }
     }
 
     private static async Task AssertStaysProtectedAsync(WatchedCluster cluster, IDatabaseServer successor)
@@ -155,6 +186,18 @@ public sealed class ProtectionTests
         var address = $"{successor.Host}:{successor.Port}";
         await cluster.Manager.RunAsync("switchover", address, "--to", address);
         await cluster.CheckUntilAsync();
+        var switchover = (await cluster.Manager.TryGetAsync("api/v2/recoveries"))!
+            .Value[0]
+            .GetProperty("uid")
+            .GetString();
+
+        // Only the agents can tell the new store about that switchover.
+        await cluster.LoseStoreAsync();
+        await cluster.WaitAsync("the term of the agents", async () =>
+            await cluster.Manager.TryGetAsync($"api/v2/recoveries/{switchover}") is not null
+        );
+        await cluster.CheckUntilAsync();
+        Assert.Contains($"{address} is the primary", await cluster.Manager.RunAsync("audit"), StringComparison.Ordinal);
     }
 
     private static async Task AssertProtectedAsync(WatchedCluster cluster)

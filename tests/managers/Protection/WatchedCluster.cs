@@ -36,6 +36,33 @@ internal sealed class WatchedCluster : IAsyncDisposable
     public Task<string> WatchUntilAsync(params string[] codes) =>
         UntilAsync($"api/v2/clusters/{_primary}", answer => answer.GetProperty("cluster"), codes);
 
+    /// <summary>The cluster in the list of clusters; null until the manager responds with it.</summary>
+    public async Task<JsonElement?> FindAsync() =>
+        await Manager.TryGetAsync("api/v2/clusters") is { } all && all.GetArrayLength() == 1 ? all[0] : null;
+
+    /// <summary>Kills the manager, and starts it without any of its data.</summary>
+    public Task LoseStoreAsync()
+    {
+        Manager.Kill();
+        Directory.Delete(Path.Combine(_folder, "data"), recursive: true);
+        return Manager.StartAsync();
+    }
+
+    public async Task WaitAsync(string what, Func<Task<bool>> condition)
+    {
+        var time = TimeProvider.System;
+        var started = time.GetTimestamp();
+        while (!await condition())
+        {
+            if (time.GetElapsedTime(started) > Patience)
+            {
+                Assert.Fail($"Timed out waiting for: {what}\n{await FindAsync()}\n{Manager}");
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(200), time, Token);
+        }
+    }
+
     /// <summary>The sample of <c>ham4db_cluster_protected</c>.</summary>
     public async Task<string> ReadGaugeAsync()
     {

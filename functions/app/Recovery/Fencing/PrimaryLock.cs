@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
@@ -11,6 +12,7 @@ public sealed class PrimaryLock(
     EngineRegistry engines,
     FleetStore store,
     SupersededSessions superseded,
+    AgentTerms terms,
     BackgroundTasks background,
     TimeProvider time,
     Random random
@@ -18,6 +20,9 @@ public sealed class PrimaryLock(
 {
     /// <summary>Name of the lock on each server, which belongs to one cluster only.</summary>
     public const string Name = "ham4db";
+
+    // Agents that are down must not hold up a failover. The monitor gives them the term later.
+    private static readonly TimeSpan AgentPatience = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Begins to take it; <see cref="PrimaryClaim.TakenAsync"/> waits until it is held. Dispose what is returned in any case.</summary>
     /// <param name="ticket">The recovery that wants it.</param>
@@ -55,6 +60,25 @@ public sealed class PrimaryLock(
         var locks = servers
             .Where(m => m.IsLastCheckValid)
             .Select(m => new InstanceLock(m.Key, doubtful.Contains(m.Key), ticket, engines));
-        return new ClusterLocks([.. locks], servers.Count);
+        var saving = SaveTermAsync(ticket, servers.ConvertAll(m => m.Key), cancellationToken);
+        background.Track(saving);
+        return new ClusterLocks([.. locks], servers.Count, saving);
+    }
+
+    // Agents also know of a newer recovery that this manager's store has missed.
+    private async Task<bool> SaveTermAsync(
+        FencingToken ticket,
+        List<InstanceKey> servers,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
+        if (state.Term is not { IsProtected: true })
+        {
+            return true;
+        }
+
+        await terms.SaveAsync(ticket.ClusterId, state, servers, AgentPatience);
+        return terms.EpochOf(ticket.ClusterId) <= ticket.Epoch;
     }
 }

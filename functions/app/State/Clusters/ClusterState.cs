@@ -39,6 +39,9 @@ public sealed record ClusterState : StoredRecord
     [JsonPropertyName("latestPromotion")]
     public Term? Term { get; init; }
 
+    /// <summary>Counts the changes of what agents keep of a protected cluster; see <see cref="TermCopy"/>.</summary>
+    public long TermRevision { get; init; }
+
     /// <summary>The latest change of the primary that was left in doubt; see <see cref="FindUnsettled"/>.</summary>
     public UnsettledRecovery? Unsettled { get; init; }
 

@@ -1,0 +1,135 @@
+using System.Collections.Concurrent;
+using System.IO.Compression;
+using System.Text;
+using System.Text.Json;
+using Google.Protobuf;
+using Ham4Db.Agents;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Store;
+using Ham4Db.OpenGaussAgent.Protocol;
+
+namespace Ham4Db.Functions.Agents;
+
+/// <summary>Stores the term of a protected cluster on its agents, and reads it back. No agent's failure is an error.</summary>
+public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
+{
+    // No manager counts this far, and an epoch has to stay exact in JSON.
+    private const ulong HighestEpoch = 1UL << 52;
+    private const int LongestCopy = 4 << 20;
+
+    private readonly ConcurrentDictionary<string, long> _epochs = new(StringComparer.Ordinal);
+
+    /// <summary>The newest epoch of a term that an agent of the cluster was seen to keep. It makes no call.</summary>
+    public long EpochOf(string clusterId) => _epochs.GetValueOrDefault(clusterId);
+
+    /// <summary>Offers the term to the members' agents, and returns as soon as a majority has answered.</summary>
+    /// <returns>One task for each member, which tells whether its agent has this term or a newer one.</returns>
+    public async Task<IReadOnlyList<Task<bool>>> SaveAsync(
+        string clusterId,
+        ClusterState state,
+        IReadOnlyCollection<InstanceKey> members,
+        TimeSpan timeout
+    )
+    {
+        var (epoch, revision) = TermCopy.VersionOf(state);
+        var term = new KeptTerm
+        {
+            ClusterId = clusterId,
+            Epoch = (ulong)epoch,
+            Revision = (ulong)revision,
+            Content = Pack(TermCopy.Of(state)),
+        };
+        List<Task<bool>> saving =
+        [
+            .. members.Select(async key => await CallAsync(clusterId, key, term, timeout) is not null),
+        ];
+
+        var saved = 0;
+        await foreach (var answered in Task.WhenEach(saving))
+        {
+            saved += await answered ? 1 : 0;
+            if (saved * 2 > members.Count)
+            {
+                break;
+            }
+        }
+
+        return saving;
+    }
+
+    /// <summary>Reads the term from the members' agents.</summary>
+    /// <returns>An entry for each member whose agent has answered; null if it has no copy that can be read.</returns>
+    public async Task<IReadOnlyDictionary<InstanceKey, ClusterState?>> ReadAsync(
+        string clusterId,
+        IReadOnlyCollection<InstanceKey> members,
+        TimeSpan timeout
+    )
+    {
+        var answers = await Task.WhenAll(members.Select(key => CallAsync(clusterId, key, new KeptTerm(), timeout)));
+        return members
+            .Zip(answers)
+            .Where(pair => pair.Second is not null)
+            .ToDictionary(pair => pair.First, pair => Unpack(pair.Second!));
+    }
+
+    // A plan repeats itself for every replica, and an agent takes only short messages.
+    private static ByteString Pack(ClusterState copy)
+    {
+        using var packed = new MemoryStream();
+        using (var zip = new GZipStream(packed, CompressionLevel.Fastest, leaveOpen: true))
+        {
+            zip.Write(Encoding.UTF8.GetBytes(FleetJson.Write(copy)));
+        }
+
+        return ByteString.CopyFrom(packed.ToArray());
+    }
+
+    private static ClusterState? Unpack(KeptTerm kept)
+    {
+        if (kept.Content.IsEmpty || kept.Epoch >= HighestEpoch)
+        {
+            return null;
+        }
+
+        try
+        {
+            using var zip = new GZipStream(new MemoryStream(kept.Content.ToByteArray()), CompressionMode.Decompress);
+            var text = new byte[LongestCopy];
+            var length = zip.ReadAtLeast(text, text.Length, throwOnEndOfStream: false);
+            return TermCopy.Of(FleetJson.Read<ClusterState>(Encoding.UTF8.GetString(text, 0, length)));
+        }
+        catch (Exception exception) when (exception is InvalidDataException or JsonException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<KeptTerm?> CallAsync(string clusterId, InstanceKey key, KeptTerm request, TimeSpan timeout)
+    {
+        if (agents.Find(key) is not { } agent)
+        {
+            return null;
+        }
+
+        try
+        {
+            var kept = await client.KeepTermAsync(agent, request, timeout, CancellationToken.None);
+            if (kept.ClusterId == clusterId && kept.Epoch < HighestEpoch)
+            {
+                _epochs.AddOrUpdate(clusterId, (long)kept.Epoch, (_, known) => Math.Max(known, (long)kept.Epoch));
+            }
+
+            return kept;
+        }
+        catch (InstanceOperationException)
+        {
+            // An agent of an earlier release keeps no term, and asking again would not help.
+            return new KeptTerm();
+        }
+        catch (InstanceUnreachableException)
+        {
+            return null;
+        }
+    }
+}

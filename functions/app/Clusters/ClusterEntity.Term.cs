@@ -1,0 +1,50 @@
+using Ham4Db.Functions.Clusters.Transitions;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.State.Recovery;
+
+namespace Ham4Db.Functions.Clusters;
+
+/// <content>Learning the term from the agents.</content>
+public sealed partial class ClusterEntity
+{
+    /// <summary>Replaces the decisions about the primary with the agents' copy, unless the store has caught up.</summary>
+    /// <returns>Whether it did.</returns>
+    public async Task<bool> AdoptTerm(ClusterState copy)
+    {
+        var isAdopted = false;
+        var decided = await DecideAsync(async state =>
+        {
+            isAdopted = TermCopy.IsNewer(copy, state);
+            if (!isAdopted)
+            {
+                return state;
+            }
+
+            // The resumed recovery reads its timeline, which was lost together with the decisions.
+            var adopted = AdoptionTransitions.Adopt(state, copy, Key.ClusterId, Now);
+            foreach (var step in AdoptionTransitions.PresumeSteps(adopted, Now))
+            {
+                await store.Steps.SaveAsync(step, CancellationToken.None);
+            }
+
+            return adopted;
+        });
+        if (!isAdopted)
+        {
+            return false;
+        }
+
+        if (decided.LastRecovery is { } last)
+        {
+            await RecordAsync(last);
+        }
+
+        var message = $"The store was behind the agents, and has taken their term: {copy.Term!.Key} is the primary.";
+        await store.Audit.AddAsync(
+            new AuditRecord(Now, "adopt-term", Key.ClusterId, copy.Term.Key, RecoveryRequest.AutomaticActor, message),
+            CancellationToken.None
+        );
+        return true;
+    }
+}

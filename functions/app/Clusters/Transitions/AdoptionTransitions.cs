@@ -1,0 +1,72 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
+
+namespace Ham4Db.Functions.Clusters.Transitions;
+
+/// <summary>What the agents' copy of the term changes in a store that is new or was restored. Pure.</summary>
+internal static class AdoptionTransitions
+{
+    private const string Presumed = "Presumed, because the store has lost the steps of this recovery.";
+
+    /// <summary>Takes the copy under a new epoch. A recovery that was running counts as abandoned, and is resumed.</summary>
+    public static ClusterState Adopt(ClusterState state, ClusterState copy, string clusterId, DateTimeOffset now)
+    {
+        var adopted = OperationGate.Abandon(state, state.ActiveOperation?.Uid ?? "", now) with
+        {
+            Epoch = Math.Max(state.Epoch, TermCopy.VersionOf(copy).Epoch) + 1,
+            Term = copy.Term,
+            Desired = state.Desired.AfterPromotion() with { Durability = copy.Desired.Durability },
+            TermRevision = copy.TermRevision,
+            Demoted = copy.Demoted,
+            Unsettled = copy.Unsettled is { } doubt
+                ? new(Rename(doubt.Recovery), doubt.Request with { ClusterId = clusterId })
+                : null,
+            LastRecovery = copy.LastRecovery is { } last ? Rename(last) : null,
+            ActiveRecovery = null,
+            Work = copy.Work is { Request: { } request } work
+                ? work with
+                {
+                    Request = request with { ClusterId = clusterId },
+                }
+                : null,
+        };
+        return copy.ActiveRecovery is { } active ? RecoveryGate.EndLeft(adopted, Rename(active), now) : adopted;
+
+        // A new store may know the cluster by another ID.
+        RecoveryRecord Rename(RecoveryRecord recovery) =>
+            recovery with
+            {
+                ClusterId = clusterId,
+                Plan = recovery.Plan is { } plan ? plan with { ClusterId = clusterId } : null,
+            };
+    }
+
+    /// <summary>The changes that a recovery in doubt may have begun, each with an unknown outcome.</summary>
+    public static IEnumerable<RecoveryStepRecord> PresumeSteps(ClusterState state, DateTimeOffset now)
+    {
+        if (state.FindUnsettled()?.Recovery is not { Plan: { } plan } recovery)
+        {
+            yield break;
+        }
+
+        foreach (var step in plan.Steps)
+        {
+            if (NameOf(step.Kind) is { } name)
+            {
+                yield return new(recovery.Uid, name, step.Target, Presumed, now, now, RecoveryStepRecord.Interrupted);
+            }
+        }
+    }
+
+    private static string? NameOf(PlanStepKind kind) =>
+        kind switch
+        {
+            PlanStepKind.FenceOldPrimary => RecoveryTimeline.Fence,
+            PlanStepKind.DemoteOldPrimary => RecoveryTimeline.Demote,
+            PlanStepKind.Promote => RecoveryTimeline.Promote,
+            PlanStepKind.Repoint => RecoveryTimeline.Repoint,
+            _ => null,
+        };
+}

@@ -1,0 +1,105 @@
+using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Reconciliation;
+
+/// <summary>Keeps the agents' copies of a protected term current, and learns from them when the store may be behind.</summary>
+public sealed class TermExchange(
+    MonitoredCluster cluster,
+    AgentDirectory agents,
+    AgentTerms terms,
+    Discovery discovery,
+    FleetStore store,
+    BackgroundTasks background,
+    StartThrottle starts
+)
+{
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(2);
+
+    private (long Epoch, long Revision) _seen;
+    private (long Epoch, long Revision)? _saved;
+    private int _asked;
+    private int _heard;
+    private bool _isLearned;
+    private Task _saving = Task.CompletedTask;
+
+    private List<InstanceKey> Members => [.. cluster.Instances.Keys.Order()];
+
+    private bool HasAgents =>
+        store.DetachedSince is null
+        && cluster.Instances.Keys.Count(key => agents.Find(key) is not null) * 2 > cluster.Instances.Count;
+
+    /// <summary>Whether the agents have to be asked before anything is decided.</summary>
+    public bool IsReadDue()
+    {
+        // Decisions go back only when the store is restored. Otherwise a newer term is another manager's running work.
+        var version = TermCopy.VersionOf(cluster.State);
+        _isLearned &= version.CompareTo(_seen) >= 0 && cluster.Instances.Count <= _asked;
+        _seen = version;
+        return !_isLearned && HasAgents && starts.May($"read-term:{version}:{cluster.Instances.Count}");
+    }
+
+    /// <summary>Asks the agents, and stores their term if it is newer.</summary>
+    /// <returns>Whether it is, so that nothing may be decided on the present view.</returns>
+    public async Task<bool> TryAdoptAsync(DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        var members = Members;
+        var copies = await terms.ReadAsync(cluster.Id, members, ReadTimeout);
+        if (TermCopy.FindNewest(copies) is { } copy && TermCopy.IsNewer(copy, cluster.State))
+        {
+            await AdoptAsync(copy, client, cancellationToken);
+            return true;
+        }
+
+        _asked = members.Count;
+        _heard = copies.Count;
+        _isLearned = _heard * 2 > _asked;
+        return false;
+    }
+
+    /// <summary>Gives the term to the agents in the background, unless all of them have it.</summary>
+    public void Offer()
+    {
+        if (_isLearned && _seen.Revision > 0 && _seen != _saved && _saving.IsCompleted && HasAgents)
+        {
+            _saving = SaveAsync(cluster.State, Members);
+            background.Observe(_saving);
+        }
+    }
+
+    private async Task AdoptAsync(ClusterState copy, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        // An interrupted recovery is resumed at once, and needs its old primary as a member.
+        var sibling = cluster.Instances[Members[0]].Member.Snapshot;
+        foreach (var demotion in copy.Demoted.Where(demoted => !discovery.IsIgnored(demoted.Key)))
+        {
+            await discovery.ExpectAsync(cluster.Id, demotion, sibling, cancellationToken);
+        }
+
+        await CallClusterEntity.CallAsync<bool>(
+            store,
+            client,
+            cluster.Id,
+            ClusterOperations.AdoptTerm,
+            copy,
+            cancellationToken
+        );
+    }
+
+    private async Task SaveAsync(ClusterState state, List<InstanceKey> members)
+    {
+        var saved = await Task.WhenAll(await terms.SaveAsync(cluster.Id, state, members, SaveTimeout));
+        _saved = saved.Contains(false) ? null : TermCopy.VersionOf(state);
+
+        // An agent that has returned may have the only copy of a newer term.
+        if (saved.Count(hasAnswered => hasAnswered) > _heard)
+        {
+            _isLearned = false;
+        }
+    }
+}
