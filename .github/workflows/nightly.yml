@@ -19,6 +19,8 @@ jobs:
       options: --privileged --init --shm-size=2g
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The upgrade test builds the released commit.
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json

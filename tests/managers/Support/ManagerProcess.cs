@@ -52,9 +52,10 @@ internal sealed class ManagerProcess : IAsyncDisposable
 
     public bool IsRunning => _process is { HasExited: false };
 
-    public async Task StartAsync() =>
+    /// <param name="program">Another build of <c>ham4db.dll</c>; null for this one.</param>
+    public async Task StartAsync(string? program = null) =>
         _process = await CompanionProcess.StartAsync(
-            [.. _prefix, "dotnet", Program, "up", "--config", _configuration],
+            [.. _prefix, "dotnet", program ?? Program, "up", "--config", _configuration],
             Path.Combine(_folder, $"{++_starts}.log")
         );
 

@@ -1,0 +1,32 @@
+using Ham4Db.Topologies;
+
+namespace Ham4Db.Managers.Tests.Upgrade;
+
+/// <summary>The manager and the agent of the released commit, which are built from the Git history once.</summary>
+internal static class ReleasedPrograms
+{
+    private const string Commit = "8da15655";
+
+    private const string Build = """
+        set -e
+        [ ! -e "$2/built" ] || exit 0
+        root=$(git -C "$1" rev-parse --show-toplevel)
+        git -C "$root" cat-file -e "$3" || { echo "The clone lacks commit $3. Run: git fetch --unshallow" >&2; exit 1; }
+        rm -rf "$2"
+        mkdir -p "$2"
+        git -C "$root" archive "$3" | tar -x -C "$2"
+        cd "$2"
+        dotnet build functions/cli -c Release -v quiet --disable-build-servers -p:RunAnalyzers=false
+        dotnet build engines/agent -c Release -v quiet --disable-build-servers -p:RunAnalyzers=false
+        touch built
+        """;
+
+    private static readonly string Folder = Path.Combine(ServerBinaries.CacheFolder, $"ham4db-{Commit}");
+
+    public static string Manager => Path.Combine(Folder, "functions/cli/bin/Release/net10.0/ham4db.dll");
+
+    public static string Agent => Path.Combine(Folder, "engines/agent/bin/Release/net10.0/ham4db-agent.dll");
+
+    public static Task BuildAsync(CancellationToken cancellationToken) =>
+        Shell.RunAsync("sh", ["-c", Build, "build", AppContext.BaseDirectory, Folder, Commit], cancellationToken);
+}
