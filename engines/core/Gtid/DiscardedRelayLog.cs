@@ -19,12 +19,14 @@ public static class DiscardedRelayLog
             || now.Replication is not { IsConnected: false } channel
             || before.Snapshot.Replication is not { } earlier
             || earlier.Source != channel.Source
+            || channel is { UsesWal: true, DelaySeconds: > 0 }
         )
         {
             return "";
         }
 
-        // Received WAL can end in a partial record, so only what a standby has replayed counts.
+        // Received WAL can end in a partial record, so only what a standby has replayed counts. A delayed standby is
+        // behind that after every restart, although it has the WAL.
         var seen = channel.UsesWal ? before.Snapshot.ExecutedGtidSet : earlier.RetrievedGtidSet;
         var had = Read(seen).Union(Read(before.DiscardedGtidSet));
         var has = Read(channel.RetrievedGtidSet).Union(Read(now.ExecutedGtidSet));
