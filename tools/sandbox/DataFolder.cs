@@ -17,7 +17,8 @@ internal static class DataFolder
                 Directory.Exists(Memory) && new DriveInfo(Memory).AvailableFreeSpace > Room
                     ? Memory
                     : Path.GetTempPath();
-            chosen = Path.Combine(parent, "ham4db-" + Path.GetRandomFileName());
+            // Tests of the manual replace host names such as db1, also in paths.
+            chosen = Path.Combine(parent, "ham4db-" + Path.GetRandomFileName().Replace('d', 'x'));
         }
 
         var folder = Path.GetFullPath(chosen);
