@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
+using Grpc.Core;
 using Ham4Db.Agents;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.State.Clusters;
@@ -122,13 +123,15 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
 
             return kept;
         }
-        catch (InstanceOperationException)
+        catch (InstanceOperationException exception)
+            when (exception.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
         {
             // An agent of an earlier release keeps no term, and asking again would not help.
             return new KeptTerm();
         }
-        catch (InstanceUnreachableException)
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {
+            // An agent that rejects the call has stored nothing, so it must not count toward a majority.
             return null;
         }
     }
