@@ -196,6 +196,12 @@ internal sealed class House : IAsyncDisposable
                 status?.EnumerateArray().ToList() is [var prober] && IsNewer(prober, waited)
                     ? prober.GetProperty("process").GetString()
                     : null;
+            if (name is null)
+            {
+                // It would match the missing response of an unreachable manager below.
+                return false;
+            }
+
             foreach (var manager in Managers.Where(manager => manager.IsRunning))
             {
                 if ((await manager.TryGetAsync("api/v2/work"))?.GetProperty("process").GetString() == name)
