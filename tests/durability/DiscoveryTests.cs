@@ -21,7 +21,7 @@ public sealed class DiscoveryTests
                 new Boundary(IsBefore: false, 3, writes[0]),
                 new Boundary(IsBefore: false, 3, writes[1]),
             ]);
-        foreach (var boundary in boundaries)
+        foreach (var boundary in LongMatrix.IsWanted ? boundaries : boundaries.Take(writes.Length))
         {
             await using var rig = await Rig.StartAsync(topology, boundary);
             await rig.UntilAsync($"the manager was killed {boundary}", () => Task.FromResult(rig.Deaths == 1));

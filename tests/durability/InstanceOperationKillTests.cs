@@ -13,7 +13,12 @@ public sealed partial class InstanceOperationKillTests
         KillRounds.RunAsync(
             On(ServerFlavor.MariaDb, DetachAsync, DelayAsync, StopAndStartAsync),
             On(ServerFlavor.MariaDb, SkipByPositionAsync),
-            On(ServerFlavor.MariaDb, HealAsync, FenceWritesAsync),
+            On(ServerFlavor.MariaDb, HealAsync, FenceWritesAsync)
+        );
+
+    [LongFact]
+    public Task On_MySQL_it_is_done_once_and_whole() =>
+        KillRounds.RunAsync(
             On(ServerFlavor.MySql, DetachAsync, DelayAsync, (rig, replica) =>
                 SkipAsync(rig, replica, After("server inject"))
             ),

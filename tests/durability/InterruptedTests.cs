@@ -12,7 +12,7 @@ public sealed class InterruptedTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     // Once while the replicas are cut off, and once when the candidate is about to be promoted.
-    [Theory, InlineData(2, "server stop receiver"), InlineData(1, "decide promotion")]
+    [Theory, LongData(2, "server stop receiver"), InlineData(1, "decide promotion")]
     public async Task A_primary_that_came_back_writable_while_the_manager_was_dead_stays_the_primary_and_its_replicas_follow_it_again(
         int occurrence,
         string killedAfter
@@ -80,7 +80,7 @@ public sealed class InterruptedTests
     }
 
     // The old primary was never read-only, but its commits have nobody left to acknowledge them.
-    [Theory, InlineData("server stop receiver"), InlineData("server repoint"), InlineData("server start replication")]
+    [Theory, LongData("server stop receiver"), InlineData("server repoint"), LongData("server start replication")]
     public async Task A_sibling_that_moved_ahead_comes_back_when_the_candidate_died_with_the_manager(string killedAfter)
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);

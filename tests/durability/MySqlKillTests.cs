@@ -6,7 +6,7 @@ namespace Ham4Db.Durability.Tests;
 public sealed class MySqlKillTests
 {
     // What differs between the engines is in the operations on servers.
-    [Fact(Skip = LongMatrix.Reason, SkipType = typeof(LongMatrix), SkipUnless = nameof(LongMatrix.IsWanted))]
+    [LongFact]
     public Task On_MySQL_they_end_the_same_wherever_the_manager_is_killed_between_operations_on_servers() =>
         new KillMatrix(Rig.Servers(ServerFlavor.MySql), Clusters: 4).RunAsync(b =>
             b.Label.StartsWith("server ", StringComparison.Ordinal)

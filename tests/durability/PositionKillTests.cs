@@ -8,11 +8,11 @@ namespace Ham4Db.Durability.Tests;
 /// <summary>Positions that are not written down, or used twice, would show in rows that are missing or doubled.</summary>
 public sealed class PositionKillTests
 {
-    [Fact(Skip = LongMatrix.Reason, SkipType = typeof(LongMatrix), SkipUnless = nameof(LongMatrix.IsWanted))]
+    [LongFact]
     public Task Without_GTIDs_they_end_the_same_wherever_the_manager_is_killed_between_operations_on_servers_and_steps() =>
         new KillMatrix(Rig.Servers(ServerFlavor.MariaDb) with { UseGtid = false }, Clusters: 6).RunAsync(IsTried);
 
-    [Fact(Skip = LongMatrix.Reason, SkipType = typeof(LongMatrix), SkipUnless = nameof(LongMatrix.IsWanted))]
+    [LongFact]
     public Task So_does_a_failover_on_MySQL() =>
         new KillMatrix(Rig.Servers(ServerFlavor.MySql) with { UseGtid = false }, Clusters: 3)
         {

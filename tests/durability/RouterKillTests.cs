@@ -10,7 +10,7 @@ namespace Ham4Db.Durability.Tests;
 
 public sealed class RouterKillTests
 {
-    [Fact(Skip = LongMatrix.Reason, SkipType = typeof(LongMatrix), SkipUnless = nameof(LongMatrix.IsWanted))]
+    [LongFact]
     public async Task A_manager_killed_at_any_step_of_a_switchover_leaves_no_router_held()
     {
         var cancellation = TestContext.Current.CancellationToken;

@@ -11,7 +11,7 @@ public sealed class StandbyManagerKillTests
         HasStandby = true,
     };
 
-    [Fact(Skip = LongMatrix.Reason, SkipType = typeof(LongMatrix), SkipUnless = nameof(LongMatrix.IsWanted))]
+    [LongFact]
     public Task Another_manager_goes_on_with_it_wherever_the_one_in_charge_is_killed() =>
         Matrix.RunAsync(b =>
             b

@@ -15,7 +15,7 @@ public sealed class UpgradeTests
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData("decide promotion"), InlineData("write step promote begun")]
+    [Theory, LongData("decide promotion"), InlineData("write step promote begun")]
     public async Task What_it_had_begun_is_closed_and_done_anew_from_what_the_servers_say(string killedAfter)
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);

@@ -10,7 +10,7 @@ public sealed class AfterRestartTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task A_primary_that_restarts_read_only_during_a_downtime_takes_writes_again_after_it(
         ServerFlavor flavor
     )
@@ -47,7 +47,7 @@ public sealed class AfterRestartTests
         await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(2));
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task A_replica_that_was_down_during_a_failover_follows_the_new_primary(ServerFlavor flavor)
     {
         await using var fleet = await Fleet.StartAsync(
@@ -81,7 +81,7 @@ public sealed class AfterRestartTests
         await fleet.AssertNoneLostAsync(writer, [1, 2]);
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task A_replica_that_a_report_has_locked_holds_no_recovery_open_and_follows_the_new_primary_later(
         ServerFlavor flavor
     )

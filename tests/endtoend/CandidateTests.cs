@@ -39,7 +39,7 @@ public sealed class CandidateTests
         );
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task A_report_whose_lock_holds_up_the_preferred_replica_does_not_hold_up_the_failover(
         ServerFlavor flavor
     )
@@ -101,7 +101,7 @@ public sealed class CandidateTests
     }
 
     /// <summary>It counts as done what its filters leave out: whatever else it has, whole tables are missing there.</summary>
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task A_replica_that_leaves_tables_out_does_not_take_over_from_one_that_has_them(ServerFlavor flavor)
     {
         var topology = new TopologyOptions

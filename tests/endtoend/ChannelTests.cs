@@ -133,7 +133,7 @@ public sealed class ChannelTests
 
     [Theory]
     [InlineData(ServerFlavor.MySql, "LOCK INSTANCE FOR BACKUP", 1)]
-    [InlineData(ServerFlavor.MySql, "LOCK INSTANCE FOR BACKUP", 2)]
+    [LongData(ServerFlavor.MySql, "LOCK INSTANCE FOR BACKUP", 2)]
     [InlineData(ServerFlavor.MariaDb, "FLUSH TABLES WITH READ LOCK", 2)]
     public async Task A_backup_on_a_replica_does_not_keep_the_new_primary_from_committing(
         ServerFlavor flavor,

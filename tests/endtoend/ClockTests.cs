@@ -11,7 +11,7 @@ public sealed class ClockTests
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(1), InlineData(-1)]
+    [Theory, InlineData(1), LongData(-1)]
     public async Task No_failover_begins_because_of_it_and_a_dead_primary_is_answered_as_quickly_as_ever(int hours)
     {
         var clock = new JumpingClock();

@@ -9,7 +9,7 @@ public sealed class CoPrimaryTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task Of_two_co_primaries_the_one_that_lives_is_the_primary_whichever_took_the_writes(
         ServerFlavor flavor
     )

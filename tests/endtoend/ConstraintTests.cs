@@ -11,7 +11,7 @@ public sealed class ConstraintTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task Nobody_is_promoted_whom_place_or_lag_forbid(ServerFlavor flavor)
     {
         var topology = new TopologyOptions

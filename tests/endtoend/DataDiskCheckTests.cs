@@ -39,7 +39,7 @@ public sealed class DataDiskCheckTests
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
     }
 
-    [Fact]
+    [LongFact]
     public async Task What_died_and_came_back_while_it_was_full_is_not_answered_afterwards()
     {
         await using var disk = await MakeAsync(() => SmallDisk.CreateAsync(16, Cancelled));
@@ -57,7 +57,7 @@ public sealed class DataDiskCheckTests
         await fleet.WaitUntilWellAsync(0);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_read_only_one_begins_no_failover_and_after_its_repair_a_start_goes_on()
     {
         await using var disk = await MakeAsync(() => FailingDisk.CreateAsync(Cancelled));

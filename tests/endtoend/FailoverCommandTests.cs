@@ -53,7 +53,7 @@ public sealed class FailoverCommandTests
         await RunAsync(fleet, $"ack {recovery.Uid[..8]} --comment seen");
     }
 
-    [Theory, InlineData("failover --force"), InlineData("takeover")]
+    [Theory, InlineData("failover --force"), LongData("takeover")]
     public async Task A_running_primary_is_replaced_by_its_only_replica(string command)
     {
         await using var fleet = await StartAsync([-1, 0], semiSync: false);

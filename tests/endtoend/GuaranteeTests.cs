@@ -48,7 +48,7 @@ public sealed class GuaranteeTests
         await fleet.AssertNoRecoveryAsync(TimeSpan.FromSeconds(1));
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_manager_that_starts_during_an_orderly_restart_waits_for_the_primary()
     {
         await using var fleet = await Fleet.StartAsync(
@@ -138,7 +138,7 @@ public sealed class GuaranteeTests
         Assert.Equal(0, await old.QueryAsync<int>("SELECT @@read_only", Cancelled));
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_primary_that_restarts_read_only_is_made_writable_each_time()
     {
         await using var fleet = await Fleet.StartAsync(
@@ -160,7 +160,7 @@ public sealed class GuaranteeTests
         }
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task A_restarted_primary_waits_for_its_replicas_again_before_it_is_writable(ServerFlavor flavor)
     {
         await using var fleet = await Fleet.StartAsync(

@@ -36,7 +36,7 @@ public sealed class HangTests
         await fleet.AssertNoneLostAsync(writer, errant.Length > 0 ? [1, 2, 3, 4] : [0, 1, 2, 3, 4]);
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task What_a_woken_primary_acknowledges_alone_is_shown_as_errant(ServerFlavor flavor)
     {
         // Semi-synchronous replication that gives up after so short a time protects nothing: the woken primary confirms what it has alone.

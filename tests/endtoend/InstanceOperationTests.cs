@@ -66,7 +66,7 @@ public sealed class InstanceOperationTests
         await fleet.WaitUntilWellAsync(0);
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, LongData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task A_fenced_primary_takes_no_write_of_any_client_until_it_is_unfenced(ServerFlavor flavor)
     {
         await using var fleet = await Fleet.StartAsync(
@@ -128,7 +128,7 @@ public sealed class InstanceOperationTests
         Assert.Null((await fleet.StateAsync()).LastRecovery);
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task A_replica_is_stopped_delayed_detached_and_gets_over_a_transaction_that_fails(ServerFlavor flavor)
     {
         await using var fleet = await Fleet.StartAsync(

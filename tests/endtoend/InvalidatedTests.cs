@@ -8,7 +8,7 @@ public sealed class InvalidatedTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task It_is_shown_with_what_it_wrote_and_rejoins_once_that_is_dealt_with(ServerFlavor flavor)
     {
         string[] clone = flavor == ServerFlavor.MySql ? ["plugin-load-add=mysql_clone.so"] : [];

@@ -8,7 +8,7 @@ public sealed class LostAcknowledgmentTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(1), InlineData(4)]
+    [Theory, LongData(1), InlineData(4)]
     public async Task Commits_that_an_acknowledging_replica_has_are_released(int clients)
     {
         await using var fleet = await StartAsync();

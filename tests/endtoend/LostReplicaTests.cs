@@ -11,7 +11,7 @@ public sealed class LostReplicaTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task What_only_one_replica_has_that_cannot_be_promoted_is_lost_by_permission_only(ServerFlavor flavor)
     {
         // Server 1 has most, and cannot hand it on: it does not log what it replicates.

@@ -11,7 +11,7 @@ public sealed class LostSourceTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, LongData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task Replicas_of_a_dead_intermediate_go_to_a_sibling_then_gather_then_go_up(ServerFlavor flavor)
     {
         var topology = new TopologyOptions { Flavor = flavor, Layout = new TopologyLayout([-1, 0, 0, 1, 1]) };
@@ -60,7 +60,7 @@ public sealed class LostSourceTests
         Assert.All(checker.Periods, p => Assert.Equal(fleet.Topology.Primary, p.Server));
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task Without_gtids_replicas_of_a_dead_intermediate_go_on_where_their_entries_say_below_a_sibling(
         ServerFlavor flavor
     )

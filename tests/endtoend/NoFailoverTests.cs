@@ -10,7 +10,7 @@ public sealed class NoFailoverTests
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task Trouble_of_replicas_moves_no_primary_and_a_loss_that_nobody_can_witness_is_told(
         ServerFlavor flavor
     )

@@ -12,7 +12,7 @@ public sealed class OlderCopyTests
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task One_that_used_its_lost_GTIDs_again_while_nobody_watched_is_replaced_and_kept_out(
         ServerFlavor flavor
     )
@@ -53,7 +53,7 @@ public sealed class OlderCopyTests
         );
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb, true), InlineData(ServerFlavor.MySql, false)]
+    [Theory, InlineData(ServerFlavor.MariaDb, true), LongData(ServerFlavor.MySql, false)]
     public async Task A_loss_that_no_probe_saw_is_found_by_the_size_of_the_binary_log(ServerFlavor flavor, bool useGtid)
     {
         await using var fleet = await Fleet.StartAsync(
@@ -92,7 +92,7 @@ public sealed class OlderCopyTests
         Assert.Equal(Lost, await fleet.Server(recovery.Successor!.Value).QueryAsync<int>(count, Cancelled));
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task Without_GTIDs_one_whose_log_ends_before_its_successor_began_does_not_go_on_there(
         ServerFlavor flavor
     )
@@ -116,7 +116,7 @@ public sealed class OlderCopyTests
         await AssertKeptOutAsync(fleet);
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task By_Pseudo_GTID_one_gets_back_what_it_wrote_itself_and_has_lost(ServerFlavor flavor)
     {
         await using var fleet = await Fleet.StartAsync(
@@ -153,8 +153,8 @@ public sealed class OlderCopyTests
 
     [Theory]
     [InlineData(ServerFlavor.MariaDb, false)]
-    [InlineData(ServerFlavor.MySql, false)]
-    [InlineData(ServerFlavor.MariaDb, true)]
+    [LongData(ServerFlavor.MySql, false)]
+    [LongData(ServerFlavor.MariaDb, true)]
     [InlineData(ServerFlavor.MySql, true)]
     public async Task By_Pseudo_GTID_a_write_after_its_restart_is_not_taken_for_one_that_it_lost(
         ServerFlavor flavor,
@@ -197,7 +197,7 @@ public sealed class OlderCopyTests
     }
 
     /// <summary>Meanwhile it goes by another server_id, and has that still when the manager dies.</summary>
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task One_whose_manager_died_while_it_fetched_what_it_had_lost_gets_that_and_its_server_id_back(
         ServerFlavor flavor
     )

@@ -14,7 +14,7 @@ public sealed class PositionTests
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task Without_gtids_a_killed_primary_is_replaced_hands_over_and_comes_back_and_all_rows_of_the_successor_are_everywhere(
         ServerFlavor flavor
     )

@@ -10,7 +10,7 @@ public sealed class PrimarySettingTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, LongData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task A_primary_gets_the_acknowledgements_it_waits_for_and_no_more_and_is_writable(ServerFlavor flavor)
     {
         var topology = new TopologyOptions { Flavor = flavor, Layout = TopologyLayout.ThreeNodes };

@@ -68,7 +68,7 @@ public sealed class PromotionTests
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task Without_gtids_a_preferred_replica_that_is_behind_first_fetches_what_a_sibling_has(
         ServerFlavor flavor
     )

@@ -11,7 +11,7 @@ public sealed class RelocationTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, LongData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task Replicas_are_moved_about_by_GTID_while_a_client_writes_and_no_row_is_missing_anywhere(
         ServerFlavor flavor
     )
@@ -46,7 +46,7 @@ public sealed class RelocationTests
         await AssertNothingMissesAsync(fleet, writer);
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task Replicas_without_GTIDs_are_moved_about_by_position_while_a_client_writes_and_no_row_is_missing_anywhere(
         ServerFlavor flavor
     )

@@ -7,7 +7,7 @@ public sealed class ReturnTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, LongData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task An_old_primary_that_starts_writable_is_fenced_within_a_tick_and_never_rejoins_silently(
         ServerFlavor flavor
     )

@@ -63,7 +63,7 @@ public sealed class StalledWorkTests : IDisposable
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_rejoin_completes_without_it()
     {
         await using var fleet = await StartAsync();

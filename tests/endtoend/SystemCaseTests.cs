@@ -10,7 +10,7 @@ public sealed class SystemCaseTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task Roles_are_handed_over_gracefully_there_and_back_and_to_whom_it_may_concern(ServerFlavor flavor)
     {
         var topology = new TopologyOptions

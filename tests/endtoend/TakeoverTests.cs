@@ -12,7 +12,7 @@ public sealed class TakeoverTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, LongData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task A_role_that_is_handed_over_and_back_loses_no_row(ServerFlavor flavor)
     {
         await using var fleet = await Fleet.StartAsync(
@@ -93,7 +93,7 @@ public sealed class TakeoverTests
         Assert.All(checker.Periods, p => Assert.Equal(fleet.Topology.Primary, p.Server));
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task A_takeover_that_cannot_finish_leaves_the_old_primary_writable_and_of_several_at_once_one_is_done(
         ServerFlavor flavor
     )

@@ -119,7 +119,7 @@ public sealed class TopologyTests
         Assert.Equal(0, await primary.QueryAsync<int>("SELECT @@global.read_only", Cancelled));
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task The_writer_measures_a_hang_and_misses_only_rows_that_are_missing(ServerFlavor flavor)
     {
         await using var topology = await StartAsync(flavor);
@@ -146,7 +146,7 @@ public sealed class TopologyTests
         Assert.Equal([writer.Acknowledged[2].Id], await writer.VerifyNoneLostAsync(topology.Primary, Cancelled));
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task The_writer_records_an_acknowledgement_that_comes_after_it_has_gone_on(ServerFlavor flavor)
     {
         await using var topology = await StartAsync(flavor);
@@ -163,7 +163,7 @@ public sealed class TopologyTests
         Assert.Empty(await writer.VerifyNoneLostAsync(topology.Primary, Cancelled));
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task The_checker_sees_two_writable_servers_and_no_two_that_take_turns(ServerFlavor flavor)
     {
         await using var topology = await StartAsync(flavor);
@@ -195,7 +195,7 @@ public sealed class TopologyTests
         Assert.Equal([1, 2, 1, 2], turns.Where((server, i) => i == 0 || server != turns[i - 1]).Take(4));
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task Disposing_leaves_no_process_and_no_file_even_of_a_hung_server(ServerFlavor flavor)
     {
         var folder = Path.Combine(Path.GetTempPath(), "ham4db-test-" + Path.GetRandomFileName());

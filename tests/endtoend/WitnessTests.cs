@@ -8,7 +8,7 @@ public sealed class WitnessTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task A_replica_that_is_connected_while_its_applier_stands_speaks_for_its_primary(ServerFlavor flavor)
     {
         Assert.Null(await TopologyNetwork.WhyUnavailableAsync(Cancelled));

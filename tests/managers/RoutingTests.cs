@@ -16,7 +16,7 @@ public sealed class RoutingTests
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [LongFact]
     public async Task A_switchover_through_PgBouncer_fails_no_request()
     {
         await using var cluster = Create("pgbouncer");

@@ -244,7 +244,7 @@ public sealed class SharedStoreTests
         Assert.Equal(1, house.MostWritable);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_zone_with_one_replica_and_one_manager_does_not_promote_itself()
     {
         Assert.Null(await TopologyNetwork.WhyUnavailableAsync(Cancelled));

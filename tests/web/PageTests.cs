@@ -45,10 +45,15 @@ public sealed class PageTests(Chromium chromium)
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    public static MatrixTheoryData<ColorScheme, string, int> Looks { get; } =
-        new([ColorScheme.Light, ColorScheme.Dark], ["en-GB", "zh-CN"], [1280, 390]);
-
-    [Theory, MemberData(nameof(Looks))]
+    [Theory]
+    [InlineData(ColorScheme.Light, "en-GB", 1280)]
+    [LongData(ColorScheme.Light, "en-GB", 390)]
+    [LongData(ColorScheme.Light, "zh-CN", 1280)]
+    [LongData(ColorScheme.Light, "zh-CN", 390)]
+    [LongData(ColorScheme.Dark, "en-GB", 1280)]
+    [InlineData(ColorScheme.Dark, "en-GB", 390)]
+    [LongData(ColorScheme.Dark, "zh-CN", 1280)]
+    [InlineData(ColorScheme.Dark, "zh-CN", 390)]
     public async Task Each_page_can_be_used_by_everybody_and_breaks_no_rule(
         ColorScheme scheme,
         string language,
@@ -100,7 +105,7 @@ public sealed class PageTests(Chromium chromium)
         );
     }
 
-    [Theory, InlineData(320), InlineData(768), InlineData(3840)]
+    [Theory, InlineData(320), LongData(768), LongData(3840)]
     public async Task Nothing_is_cut_off_at_any_width(int width)
     {
         await using var fleet = await FillAsync();

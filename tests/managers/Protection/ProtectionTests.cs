@@ -13,7 +13,7 @@ public sealed class ProtectionTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [LongFact]
     public Task MariaDB_becomes_protected() => ProtectAsync(ServerFlavor.MariaDb, "master", "READ_ONLY ADMIN");
 
     [Fact(Skip = "Set HAM4DB_ALL_TESTS=1 to run it.", SkipUnless = nameof(RunsAll))]

@@ -10,7 +10,7 @@ public sealed class WrongDirectoryTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData("postgresql"), InlineData("mariadb")]
+    [Theory, LongData("postgresql"), InlineData("mariadb")]
     public async Task A_rebuild_leaves_another_copy_of_the_cluster_alone_whichever_server_runs(string engine)
     {
         await using var lab = await RebuildLab.StartAsync(engine);

@@ -86,8 +86,8 @@ public sealed class FaultTests
 
     [Theory]
     [InlineData(1040, ProbeFailureKind.TooManyConnections, true)]
-    [InlineData(1203, ProbeFailureKind.TooManyConnections, true)]
-    [InlineData(1226, ProbeFailureKind.TooManyConnections, true)]
+    [LongData(1203, ProbeFailureKind.TooManyConnections, true)]
+    [LongData(1226, ProbeFailureKind.TooManyConnections, true)]
     [InlineData(1129, ProbeFailureKind.AccessDenied, true)]
     [InlineData(1130, ProbeFailureKind.AccessDenied, true)]
     [InlineData(1045, ProbeFailureKind.AccessDenied, true)]

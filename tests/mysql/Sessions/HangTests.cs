@@ -12,7 +12,7 @@ public sealed class HangTests
 
     [Theory]
     [InlineData(Flavor.MariaDb)]
-    [InlineData(Flavor.MySql)]
+    [LongData(Flavor.MySql)]
     public async Task A_change_may_take_minutes_but_not_on_a_server_that_has_hung(Flavor flavor)
     {
         await using var lab = await Lab.StartAsync(flavor, servers: 1, semiSync: false);

@@ -58,7 +58,7 @@ public sealed class DesiredStateTests
         await commit.WaitAsync(TimeSpan.FromSeconds(5), Cancelled);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_primary_that_accepts_no_new_connections_gets_a_finding()
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(

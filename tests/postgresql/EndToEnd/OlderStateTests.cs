@@ -26,7 +26,7 @@ public sealed class OlderStateTests
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(""), InlineData("ANY 1 (n2, n3)")]
+    [Theory, InlineData(""), LongData("ANY 1 (n2, n3)")]
     public async Task It_is_replaced_by_a_standby_though_it_took_writes_while_nobody_watched(string synchronous)
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(
@@ -89,7 +89,7 @@ public sealed class OlderStateTests
         Assert.Equal(Lost, await CountAsync(fleet.Node(successor!.Value), "lost"));
     }
 
-    [Theory, InlineData(0), InlineData(1)]
+    [Theory, LongData(0), InlineData(1)]
     public async Task One_that_comes_back_after_a_failover_is_copied_whole_and_not_before_somebody_has_seen_what_it_wrote(
         int writes
     )
@@ -150,7 +150,7 @@ public sealed class OlderStateTests
     }
 
     // Rows of one length stand at the same places in both logs: a standby goes on with the other one, and ends at the first row that does not fit.
-    [Theory, InlineData("own"), InlineData("of another length")]
+    [Theory, InlineData("own"), LongData("of another length")]
     public async Task Standbys_that_have_written_its_log_over_their_own_are_not_promoted(string token)
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(Patient with { ExtraSettings = [] });

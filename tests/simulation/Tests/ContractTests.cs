@@ -11,7 +11,7 @@ public sealed class ContractTests(SharedPlayer shared) : IClassFixture<SharedPla
         [.. from engine in RealEngines from name in ServerContracts.Names select ($"{engine}", name)];
 
     private static SimEngine[] RealEngines =>
-        Environment.GetEnvironmentVariable("HAM4DB_ALL_TESTS") == "1"
+        LongMatrix.IsWanted
             ? [SimEngine.MariaDb, SimEngine.PostgreSql, SimEngine.MySql]
             : [SimEngine.MariaDb, SimEngine.PostgreSql];
 
