@@ -13,8 +13,8 @@ public sealed class EventTests
     [Theory]
     [InlineData(Flavor.MariaDb, "EVENT, SET USER")]
     [InlineData(Flavor.MySql, "EVENT, SET_ANY_DEFINER, SYSTEM_USER")]
-    [InlineData(Flavor.MySql57, "EVENT")]
-    [InlineData(Flavor.MySql8033, "EVENT, SET_USER_ID, SYSTEM_USER")]
+    [LongData(Flavor.MySql57, "EVENT")]
+    [LongData(Flavor.MySql8033, "EVENT, SET_USER_ID, SYSTEM_USER")]
     public async Task Events_run_on_the_primary_alone_and_those_that_were_off_stay_off(Flavor flavor, string rights)
     {
         await using var lab = await StartAsync(flavor, rights);
@@ -64,6 +64,9 @@ public sealed class EventTests
     {
         await using var lab = await StartAsync(flavor, "EVENT");
         await using var next = await lab.SessionAsync(lab.Replica);
+        // The event writes every second, and a reset is refused while a received transaction is not applied.
+        await next.StopReceiverAsync(Token);
+        Assert.True(await next.WaitForRelayLogAppliedAsync(Lab.Second * 10, Token));
         await next.ResetReplicationAsync(Token);
         await next.SetReadOnlyAsync(readOnly: false, Token);
         var before = await EventsAsync(lab.Replica);
