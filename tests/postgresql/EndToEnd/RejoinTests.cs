@@ -5,9 +5,11 @@ using Ham4Db.Engines.PostgreSql.Tests.Support;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.State.Recovery;
+using Ham4Db.OpenGaussAgent.Protocol;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.Extensions.DependencyInjection;
+using AgentAction = Ham4Db.OpenGaussAgent.Protocol.Action;
 
 namespace Ham4Db.Engines.PostgreSql.Tests.EndToEnd;
 
@@ -21,8 +23,16 @@ public sealed class RejoinTests
 
     public static bool RunsAll => HeldFailoverTests.RunsAll;
 
-    [Theory, InlineData(null), InlineData(13), InlineData(18)]
-    public async Task One_that_died_under_writes_is_set_back_and_no_acknowledged_row_is_lost(int? version)
+    // An agent that survives is asked for the fence during the failover. For one that restarts, the rejoin may be first.
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData(null, false)]
+    [LongData(13, true)]
+    [LongData(18, true)]
+    public async Task One_that_died_under_writes_is_set_back_and_no_acknowledged_row_is_lost(
+        int? version,
+        bool agentDies
+    )
     {
         await using var fleet = await StartAsync(
             Two with
@@ -35,17 +45,23 @@ public sealed class RejoinTests
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 50, Cancelled);
 
-        agent.Kill();
+        if (agentDies)
+        {
+            agent.Kill();
+        }
         fleet.Topology.Primary.Kill();
         var recovery = await fleet.WaitForRecoveryAsync(Patience);
         Assert.True(recovery.Status == RecoveryStatus.Succeeded, await fleet.DescribeAsync());
-        Assert.True((await fleet.StateAsync()).Demoted.Single().WasLossless);
-        agent.StartAgain();
+        if (agentDies)
+        {
+            Assert.True((await fleet.StateAsync()).Demoted.Single().WasLossless);
+            agent.StartAgain();
+        }
         await WaitForRejoinAsync(fleet);
         await writer.WaitForAsync(w => w.Port == fleet.Node(recovery.Successor!.Value).Port, Cancelled);
         await writer.StopAsync();
 
-        await AssertStopsBeforeItIsSetBackAsync(fleet, recovery);
+        await AssertFencedBeforeRewindAsync(fleet, agent, recovery);
         Assert.True(await fleet.Topology.Primary.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
         Assert.Empty(await writer.VerifyNoneLostAsync(fleet.Node(recovery.Successor!.Value), Cancelled));
         await fleet.WaitForAsync(
@@ -163,7 +179,7 @@ public sealed class RejoinTests
         Assert.True(await fleet.Topology.Primary.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
     }
 
-    [Theory, InlineData(null), InlineData(13), InlineData(18)]
+    [Theory, InlineData(null), LongData(13), LongData(18)]
     public async Task A_switchover_is_refused_unless_the_old_primary_could_start_and_replay(int? version)
     {
         await using var fleet = await StartAsync(new() { Layout = new TopologyLayout([-1, 0]), Version = version });
@@ -421,14 +437,29 @@ public sealed class RejoinTests
         );
     }
 
-    private static async Task AssertStopsBeforeItIsSetBackAsync(PostgreSqlFleet fleet, RecoveryRecord recovery)
+    // The rejoin stops and fences the server, unless the agent has already fenced it while it was down.
+    private static async Task AssertFencedBeforeRewindAsync(
+        PostgreSqlFleet fleet,
+        AgentBeside agent,
+        RecoveryRecord recovery
+    )
     {
         var steps = await StepsAsync(fleet, recovery);
-        var (stop, back) = (
-            steps.First(step => step.Step == RejoinByRebuild.Stop),
-            steps.First(step => step.Step == "rejoin-old-primary")
+        var rewind = steps.First(step => step.Step == "rejoin-old-primary");
+        var stop = steps.Find(step => step.Step == RejoinByRebuild.Stop);
+        if (stop is not null)
+        {
+            Assert.Empty(stop.Error);
+            Assert.True(stop.EndedAt <= rewind.StartedAt);
+        }
+
+        var operations = agent.ReadOperations();
+        var build = operations.First(operation => operation.Action == AgentAction.Build);
+        Assert.Contains(operations, operation =>
+            operation.Action == (stop is null ? AgentAction.Hold : AgentAction.Fence)
+            && operation.Status == OperationStatus.OperationSucceeded
+            && operation.EndedAtUnixMs <= build.StartedAtUnixMs
         );
-        Assert.True(stop.Error.Length == 0 && stop.EndedAt <= back.StartedAt);
         var audit = await fleet.Store.Audit.ListAsync(instance: null, Cancelled).ToListAsync(Cancelled);
         Assert.Contains(audit, record => record.Type == "register-agent");
     }

@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
+using Ham4Db.OpenGaussAgent.Protocol;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 
@@ -39,6 +41,21 @@ public sealed class AgentBeside : IDisposable
     {
         _process.Dispose();
         _process = AgentExecutable.Start(_file);
+    }
+
+    /// <summary>The operations that it has recorded, the oldest first.</summary>
+    public IReadOnlyList<Operation> ReadOperations()
+    {
+        var directory = Path.Combine(ReadText(_file, "StateFolder"), "operations");
+        return
+        [
+            .. Directory
+                .GetFiles(directory, "*.json")
+                .Select(file => Operation.Parser.ParseJson(ReadText(file, "Operation")))
+                .OrderBy(operation => operation.StartedAtUnixMs),
+        ];
+
+        static string ReadText(string file, string key) => (string)JsonNode.Parse(File.ReadAllText(file))![key]!;
     }
 
     public void Dispose()
