@@ -7,6 +7,7 @@ export const paths = {
   instance: (key: InstanceKey, rest = ''): string => `/instances/${encodeURIComponent(keyText(key))}${rest}`,
   recovery: (uid: string, rest = ''): string => `/recoveries/${encodeURIComponent(uid)}${rest}`,
   operation: (uid: string, rest = ''): string => `/operations/${encodeURIComponent(uid)}${rest}`,
+  setup: (name: string): string => `/setups/${encodeURIComponent(name)}`,
 };
 
 export function query(values: Record<string, string | number | undefined>): string {

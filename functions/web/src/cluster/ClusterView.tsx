@@ -11,6 +11,7 @@ import { useMay } from '../common/useMay';
 import { useQueryValue } from '../common/useQueryValue';
 import { useT } from '../i18n/I18n';
 import { InstanceDrawer } from '../instance/InstanceDrawer';
+import { ShownSetup } from '../setup/ShownSetup';
 import { ClusterSettings } from './ClusterSettings';
 import { DesiredDialog } from './DesiredDialog';
 import { RollingRestartDialog } from './RollingRestartDialog';
@@ -84,7 +85,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
         <Group gap="sm" wrap="nowrap" miw={0}>
           <Title order={1} size="h2" miw={0}><Name short text={cluster.alias} /></Title>
           <Badge variant="default" tt="none" title={t(`durability.${cluster.durability}.help`)}>{t(`durability.${cluster.durability}`)}</Badge>
-          <ProtectionButton protection={cluster.protection} />
+          <ProtectionButton detail={detail} />
         </Group>
         <Group gap={4}>
           <Button component={Link} size="compact-sm" variant="default" href={`/clusters/${id}/plan?takeover=auto`}>{t('search.takeOver')}</Button>
@@ -98,6 +99,7 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
         </Group>
       </div>
       <Headline detail={detail} />
+      <ShownSetup />
       <Group justify="space-between" gap="xs">
         <Group gap="md">
           <TextInput type="search" size="xs" aria-label={t('list.filter')} placeholder={t('cluster.filter')} value={filter} onChange={(e) => setFilter(e.currentTarget.value)} />

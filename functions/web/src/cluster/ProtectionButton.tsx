@@ -1,19 +1,32 @@
-import { Button } from '@mantine/core';
+import { Button, Group } from '@mantine/core';
 import { useState } from 'react';
-import type { ClusterProtection } from '../api/types';
+import type { ClusterDetail } from '../api/types';
+import { ActionButton } from '../common/ActionButton';
 import { Dialog } from '../common/Dialog';
 import { useT } from '../i18n/I18n';
+import { ProtectDialog } from '../setup/ProtectDialog';
 import { Protection } from './Protection';
 
 /** Says whether a cluster is protected, and opens the details. It has no warning color, because an unprotected cluster can be healthy. */
-export function ProtectionButton({ protection }: { protection: ClusterProtection }) {
+export function ProtectionButton({ detail }: { detail: ClusterDetail }) {
   const t = useT();
-  const [isOpen, setOpen] = useState(false);
+  const [shown, show] = useState<'details' | 'protect' | null>(null);
+  const { protection } = detail.cluster;
   const label = t(protection.isProtected ? 'protection.yes' : 'protection.no');
   return (
     <>
-      <Button size="compact-xs" radius="xl" flex="none" color="green" variant={protection.isProtected ? 'light' : 'default'} onClick={() => setOpen(true)}>{label}</Button>
-      {isOpen && <Dialog size="xl" title={label} onClose={() => setOpen(false)}><Protection protection={protection} /></Dialog>}
+      <Button size="compact-xs" radius="xl" flex="none" color="green" variant={protection.isProtected ? 'light' : 'default'} onClick={() => show('details')}>{label}</Button>
+      {shown === 'details' && (
+        <Dialog size="xl" title={label} onClose={() => show(null)}>
+          <Protection protection={protection} />
+          {!protection.isProtected && (
+            <Group justify="flex-end" mt="md">
+              <ActionButton size="sm" role="admin" onClick={() => show('protect')}>{t('protect.open')}</ActionButton>
+            </Group>
+          )}
+        </Dialog>
+      )}
+      {shown === 'protect' && <ProtectDialog detail={detail} onClose={() => show(null)} />}
     </>
   );
 }

@@ -8,11 +8,12 @@ import { Loaded } from '../common/Loaded';
 import { useQueryValue } from '../common/useQueryValue';
 import { useT } from '../i18n/I18n';
 import { Unacknowledged } from '../recovery/Unacknowledged';
+import { ShownSetup } from '../setup/ShownSetup';
 import { ClusterList } from './ClusterList';
 import { FailedSeeds } from './FailedSeeds';
 import { matches, rank } from './state';
 
-const Setup = lazy(async () => ({ default: (await import('../discover/Setup')).Setup }));
+const FirstCluster = lazy(async () => ({ default: (await import('./FirstCluster')).FirstCluster }));
 
 export function ClustersPage() {
   const t = useT();
@@ -20,6 +21,7 @@ export function ClustersPage() {
     <Stack>
       <Title order={1} size="h2">{t('clusters.title')}</Title>
       <FailedSeeds />
+      <ShownSetup />
       <Loaded query={useClusters()}>{(clusters) => <Overview clusters={clusters} />}</Loaded>
     </Stack>
   );
@@ -39,7 +41,7 @@ function Overview({ clusters }: { clusters: ClusterSummary[] }) {
     return byCluster;
   }, [members]);
   const shown = useMemo(() => ranked.filter((r) => (only === '' || r.state !== 'healthy') && matches(r, words, [addresses.get(r.cluster.clusterId), t(`state.${r.state}`), ...r.cluster.findings.map((f) => findingText(f, t))].join(' '))), [ranked, only, words, addresses, t]);
-  if (clusters.length === 0) return <><Text>{t('clusters.none')}</Text><Setup /></>;
+  if (clusters.length === 0) return <FirstCluster />;
   const instances = clusters.reduce((sum, c) => sum + c.instances, 0);
   const broken = ranked.filter((r) => r.state === 'broken' || r.state === 'recovering').length;
   return (

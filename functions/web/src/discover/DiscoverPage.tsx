@@ -1,5 +1,6 @@
 import { Stack, Title } from '@mantine/core';
 import { useT } from '../i18n/I18n';
+import { CreateCluster } from '../setup/CreateCluster';
 import { Setup } from './Setup';
 
 export function DiscoverPage() {
@@ -8,6 +9,7 @@ export function DiscoverPage() {
     <Stack>
       <Title order={1} size="h2">{t('discover.title')}</Title>
       <Setup />
+      <CreateCluster />
     </Stack>
   );
 }

@@ -2,6 +2,7 @@ import { actions } from './en-actions';
 import { findings } from './en-findings';
 import { groups } from './en-groups';
 import { guidance } from './en-guidance';
+import { setup } from './en-setup';
 import { steps } from './en-steps';
 import { work } from './en-work';
 
@@ -10,6 +11,7 @@ export const en = {
   ...findings,
   ...groups,
   ...guidance,
+  ...setup,
   ...steps,
   ...work,
   'app.title': 'Ham4Db',
@@ -75,7 +77,8 @@ export const en = {
   'clusters.summary': '{clusters|cluster|clusters}, {instances|instance|instances}, {broken} in trouble',
   'clusters.filter': 'Filter by cluster, server or finding …',
   'clusters.onlyTrouble': 'Only trouble',
-  'clusters.none': 'No clusters yet: create the account, configure it, add one server.',
+  'clusters.none': 'No clusters yet.',
+  'clusters.existing': 'To monitor an existing cluster, create the account, configure it, and add one server.',
   'clusters.state': 'State',
   'clusters.cluster': 'Cluster',
   'clusters.primary': 'Primary',

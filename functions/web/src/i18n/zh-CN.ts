@@ -3,6 +3,7 @@ import { actionsZhCN } from './zh-CN-actions';
 import { findingsZhCN } from './zh-CN-findings';
 import { groupsZhCN } from './zh-CN-groups';
 import { guidanceZhCN } from './zh-CN-guidance';
+import { setupZhCN } from './zh-CN-setup';
 import { stepsZhCN } from './zh-CN-steps';
 import { workZhCN } from './zh-CN-work';
 
@@ -11,6 +12,7 @@ export const zhCN: Messages = {
   ...findingsZhCN,
   ...groupsZhCN,
   ...guidanceZhCN,
+  ...setupZhCN,
   ...stepsZhCN,
   ...workZhCN,
   'app.title': 'Ham4Db',
@@ -76,7 +78,8 @@ export const zhCN: Messages = {
   'clusters.summary': '{clusters} 个集群，{instances} 个实例，{broken} 个有故障',
   'clusters.filter': '按集群、实例或问题筛选……',
   'clusters.onlyTrouble': '只看有问题的',
-  'clusters.none': '还没有集群：请先创建并配置账号，再添加一台数据库。',
+  'clusters.none': '还没有集群。',
+  'clusters.existing': '如需监控现有集群，请先创建并配置账号，再添加一台数据库。',
   'clusters.state': '状态',
   'clusters.cluster': '集群',
   'clusters.primary': '主库',

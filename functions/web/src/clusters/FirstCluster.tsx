@@ -1,0 +1,20 @@
+import { Text } from '@mantine/core';
+import { useQueryValue } from '../common/useQueryValue';
+import { Setup } from '../discover/Setup';
+import { useT } from '../i18n/I18n';
+import { CreateCluster } from '../setup/CreateCluster';
+
+/** The empty page: create a cluster, or discover an existing one. */
+export function FirstCluster() {
+  const t = useT();
+  const [shownSetup] = useQueryValue('setup');
+  if (shownSetup !== '') return null;
+  return (
+    <>
+      <Text>{t('clusters.none')}</Text>
+      <CreateCluster />
+      <Text>{t('clusters.existing')}</Text>
+      <Setup />
+    </>
+  );
+}
