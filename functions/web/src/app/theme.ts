@@ -21,9 +21,10 @@ export const readable: CSSVariablesResolver = () => ({
   light: {
     ...filled,
     '--mantine-color-dimmed': '#565e66',
+    '--mantine-color-error': light.red,
     '--mantine-color-placeholder': '#6b737b',
     ...Object.fromEntries(Object.entries(light).flatMap(([name, color]) => [[`--mantine-color-${name}-light-color`, color], [`--mantine-color-${name}-text`, color]])),
     '--mantine-primary-color-light-color': light.cyan,
   },
-  dark: { ...filled, '--mantine-color-dimmed': '#adb1b5', '--mantine-color-placeholder': '#9a9ea2', '--mantine-color-text': '#e3e5e7' },
+  dark: { ...filled, '--mantine-color-dimmed': '#adb1b5', '--mantine-color-error': '#ff8787', '--mantine-color-placeholder': '#9a9ea2', '--mantine-color-text': '#e3e5e7' },
 });
