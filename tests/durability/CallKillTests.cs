@@ -24,7 +24,8 @@ public sealed class CallKillTests
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);
         var isBelow = false;
-        foreach (var boundary in Boundaries)
+        var boundaries = LongMatrix.IsWanted ? Boundaries : [Boundaries[0], Boundaries[^1]];
+        foreach (var boundary in boundaries)
         {
             var (deaths, before) = (rig.Deaths, (await OperationsAsync(rig)).Count);
             var (instance, below) = (

@@ -105,7 +105,7 @@ public sealed class InterruptedTests
         await EndsWithoutAsync(rig, candidate);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_takeover_whose_candidate_died_with_the_manager_after_the_other_replica_had_moved_moves_it_back()
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);

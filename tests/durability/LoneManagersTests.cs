@@ -44,7 +44,7 @@ public sealed class LoneManagersTests
             Assert.Equal(RecoveryStatus.Succeeded, Assert.Single(await first.RecoveriesAsync()).Status);
         });
 
-    [Fact]
+    [LongFact]
     public async Task On_PostgreSql()
     {
         await using var topology = await PostgreSqlTopology.StartAsync(

@@ -89,7 +89,7 @@ public sealed class RepairKillTests
     }
 
     /// <summary>Servers 0 and 1 replicate from each other, and 2 from whichever of them takes writes.</summary>
-    [Fact]
+    [LongFact]
     public async Task A_co_primary_takes_the_place_of_a_dead_one()
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);

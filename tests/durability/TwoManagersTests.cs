@@ -42,7 +42,7 @@ public sealed class TwoManagersTests
         await EndsWellAsync(rig, epoch: 1);
     }
 
-    [Fact]
+    [LongFact]
     public async Task Of_two_that_are_told_to_hand_over_one_does_it_and_the_other_says_why_not()
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);

@@ -31,7 +31,8 @@ public sealed class WebhookKillTests
                         TimeoutSeconds = 10,
                     },
                 ] });
-        foreach (var (round, (when, boundary, requests)) in Deaths.Index())
+        var deaths = LongMatrix.IsWanted ? Deaths : [Deaths[0], Deaths[^1]];
+        foreach (var (round, (when, boundary, requests)) in deaths.Index())
         {
             var earlier = receiver.All.Count;
             await rig.KillAtAsync(boundary);

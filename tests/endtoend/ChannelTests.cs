@@ -11,7 +11,7 @@ public sealed class ChannelTests
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, LongData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
     public async Task A_named_channel_fails_over_and_the_former_primary_rejoins_under_its_name(ServerFlavor flavor)
     {
         await using var fleet = await StartAsync(flavor);
@@ -38,7 +38,7 @@ public sealed class ChannelTests
         Assert.All(replicas, member => Assert.Equal("main", member.Snapshot.Replication!.Channel));
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task A_replica_with_two_sources_follows_the_new_primary_and_keeps_its_other_channel(
         ServerFlavor flavor
     )

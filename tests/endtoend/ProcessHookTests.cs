@@ -64,7 +64,7 @@ public sealed class ProcessHookTests : IDisposable
         Assert.Equal(["first", "waiting", $"{fleet.Key(1).Port}"], Lines.Where(line => line != "detected"));
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_new_primary_that_restarts_during_the_post_hook_is_made_writable_again()
     {
         await using var fleet = await Fleet.StartAsync(

@@ -42,7 +42,7 @@ public sealed class PromotionTests
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
     }
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task A_preferred_replica_that_is_behind_first_fetches_what_a_sibling_has_only_received(
         ServerFlavor flavor
     )

@@ -36,7 +36,7 @@ public sealed class RollingRestartTests
         });
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_restart_stops_at_a_failed_hook()
     {
         await using var cluster = RoutingTests.Create("haproxy");

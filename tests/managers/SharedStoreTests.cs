@@ -139,7 +139,7 @@ public sealed class SharedStoreTests
         Assert.Equal(1, house.MostWritable);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_switchover_succeeds_with_the_store_on_the_same_cluster()
     {
         await using var house = await House.StartAsync(store: null, count: 2);

@@ -15,7 +15,7 @@ public sealed class ManualTests
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [LongFact]
     public async Task The_tutorial_prints_what_it_shows()
     {
         await using var topology = await StartServersAsync(ServerFlavor.MariaDb, "# MariaDB");

@@ -6,7 +6,7 @@ public sealed class RebuildTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData("mariadb"), InlineData("mysql"), InlineData("postgresql")]
+    [Theory, LongData("mariadb"), InlineData("mysql"), InlineData("postgresql")]
     public async Task A_diverged_primary_is_saved_and_rebuilt_and_a_server_is_added(string engine)
     {
         SkipIfLong(engine == "mysql");
