@@ -1,8 +1,14 @@
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Hosting;
 using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Joining;
 using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
+
+if (await HostCommands.TryRunAsync(args) is { } exitCode)
+{
+    return exitCode;
+}
 
 var check = args is ["--check", ..];
 var rest = check ? args[1..] : args;
@@ -14,7 +20,9 @@ if (rest is ["--version"])
 
 if (rest is not ([] or ["--config", _]))
 {
-    Console.Error.WriteLine("usage: ham4db-agent [--check] [--config FILE] | --version");
+    Console.Error.WriteLine(
+        $"usage: ham4db-agent [--check] [--config FILE] | --version\n       {JoinCommand.Usage}\n       ham4db-agent renew"
+    );
     return 2;
 }
 

@@ -49,3 +49,9 @@ using System.Diagnostics.CodeAnalysis;
     Scope = "type",
     Target = "~T:Ham4Db.OpenGaussAgent.PostgreSql.PostgreSqlRejoin"
 )]
+[assembly: SuppressMessage(
+    "ApiDesign",
+    "RS0030",
+    Scope = "type",
+    Target = "~T:Ham4Db.OpenGaussAgent.Joining.JoinCommand"
+)]

@@ -118,7 +118,7 @@ internal sealed class AgentChannels : IDisposable
         }
         if (agent.UsesTls)
         {
-            handler.SslOptions = Tls(certificate);
+            handler.SslOptions = Tls(certificate, agent.Host);
         }
         var credentials = CallCredentials.FromInterceptor(
             (_, metadata) =>
@@ -167,9 +167,19 @@ internal sealed class AgentChannels : IDisposable
         }
     }
 
-    private SslClientAuthenticationOptions Tls(SslStreamCertificateContext? certificate)
+    private SslClientAuthenticationOptions Tls(SslStreamCertificateContext? certificate, string host)
     {
-        var tls = new SslClientAuthenticationOptions { ClientCertificateContext = certificate };
+        var tls = new SslClientAuthenticationOptions
+        {
+            ClientCertificateContext = certificate,
+
+            // A pinned key revokes every other certificate for that host, and still works after its own has expired.
+            RemoteCertificateValidationCallback = (_, shown, _, errors) =>
+                _options.PublicKeyOf(host) is { } pinned
+                    ? shown is X509Certificate2 own
+                        && Convert.ToBase64String(own.PublicKey.ExportSubjectPublicKeyInfo()) == pinned
+                    : errors == SslPolicyErrors.None,
+        };
         if (_authorities is null)
         {
             return tls;

@@ -155,6 +155,20 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
+    /// <summary>Takes one step of the setup on a joined host.</summary>
+    public Task<SetupAnswer> SetUpAsync(
+        AgentAddress agent,
+        SetupRequest request,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.SetUpAsync(request, cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+
     /// <summary>Takes a step with a lease; null from an agent that is too old to know leases.</summary>
     public async Task<LeaseState?> LeaseAsync(
         AgentAddress agent,

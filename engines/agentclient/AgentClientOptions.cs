@@ -21,6 +21,9 @@ public sealed record AgentClientOptions
     /// <summary>Authorities that agents' certificates must come from; a PEM file, empty for the machine's own.</summary>
     public string AuthorityFile { get; init; } = "";
 
+    /// <summary>The only public key with which a host's agent is accepted, in Base64; null to verify its certificate.</summary>
+    public Func<string, string?> PublicKeyOf { get; init; } = _ => null;
+
     /// <summary>Says why an agent may not be contacted, or null when it may. Asked before every call, so that a token never leaves the allow-list.</summary>
     public Func<AgentAddress, string?>? RefusalFor { get; init; }
 

@@ -18,6 +18,9 @@ public sealed record MySqlEngineOptions
     /// <summary>Gives the account for one instance; null, or null from it, means <see cref="User"/> and <see cref="Password"/>.</summary>
     public Func<InstanceKey, MySqlAccount?>? AccountFor { get; init; }
 
+    /// <summary>The CA that must have issued a server's certificate, whatever <see cref="TlsMode"/> is; empty for none.</summary>
+    public Func<InstanceKey, string> AuthorityFileFor { get; init; } = _ => "";
+
     /// <summary>Says why an address may not be contacted, or null when it may or when that depends on where its name leads. Asked before every connection, so that credentials never leave the allow-list.</summary>
     public Func<InstanceKey, string?>? RefusalFor { get; init; }
 

@@ -12,6 +12,12 @@ public sealed record PostgreSqlEngineOptions
     /// <summary>Password of <see cref="User"/>.</summary>
     public string Password { get; init; } = "";
 
+    /// <summary>The account for a server that has one of its own; null for <see cref="User"/>.</summary>
+    public Func<InstanceKey, (string User, string Password)?> AccountFor { get; init; } = _ => null;
+
+    /// <summary>The CA that must have issued a server's certificate, whatever <see cref="SslMode"/> is; empty for none.</summary>
+    public Func<InstanceKey, string> AuthorityFileFor { get; init; } = _ => "";
+
     /// <summary>The configured replication role, which a reload can change; its name is empty if there is none.</summary>
     public Func<Core.Ports.ReplicationCredentials> ReplicationAccount { get; init; } = () => new("", "");
 

@@ -14,6 +14,11 @@ internal static class CommandGroups
 
     private static readonly string[] Common =
     [
+        "init",
+        "token",
+        "create",
+        "protect",
+        "router",
         "status",
         "clusters",
         "topology",
@@ -38,6 +43,7 @@ internal static class CommandGroups
 
     private static readonly (string Title, string[] Names)[] Groups =
     [
+        ("Set up", ["init", "token", "create", "protect", "router", "join", "hosts", "rotate-passwords"]),
         (
             "Inspect",
             [

@@ -3,8 +3,10 @@ using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using Ham4Db.Cli.Commands;
+using Ham4Db.Cli.Commands.Setup;
 using Ham4Db.Cli.OldNames;
 using Ham4Db.Cli.Rendering;
+using Ham4Db.Engines.Shared.Joining;
 
 namespace Ham4Db.Cli;
 
@@ -69,6 +71,11 @@ internal static class CommandLine
         {
             await environment.Error.WriteLineAsync(SafeText.Clean(exception.Message, keepLines: true));
             return exception.ExitCode;
+        }
+        catch (JoinException exception)
+        {
+            await environment.Error.WriteLineAsync(SafeText.Clean(exception.Message, keepLines: true));
+            return exception.IsUnreachable ? ExitCodes.Unreachable : ExitCodes.Failed;
         }
         catch (OperationCanceledException)
         {
@@ -139,6 +146,11 @@ internal static class CommandLine
         };
         Command[] further =
         [
+            InitCommand.Create(environment),
+            JoinCommand.Create(environment),
+            RouterCommand.Create(environment),
+            .. SetupCommands.Create(environment),
+            .. HostCommands.Create(environment),
             .. ProblemsCommand.Create(environment),
             .. TagCommands.Create(environment),
             .. RebuildCommands.Create(environment),

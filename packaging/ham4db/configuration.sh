@@ -6,6 +6,7 @@ configure() {
 }
 
 unconfigure() {
-  rm -f /etc/ham4db/ham4db.conf.json /etc/ham4db/ham4db.env
+  rm -f /etc/ham4db/ham4db.conf.json /etc/ham4db/ham4db.env /etc/ham4db/client.json
+  rm -rf /etc/ham4db/authority
   userdel ham4db 2>/dev/null || true
 }

@@ -21,6 +21,12 @@ internal sealed record AgentOptions
     /// <summary>Holds operations, the highest epoch and the fence; must survive a restart.</summary>
     public string StateFolder { get; init; } = "/var/lib/ham4db-agent";
 
+    /// <summary>Where a joined host keeps what its managers send; empty if the host has not joined.</summary>
+    public string HostFolder { get; init; } = "";
+
+    /// <summary>The text of the settings from there that this process was started with.</summary>
+    public string HostSettings { get; init; } = "";
+
     public DatabaseOptions Database { get; init; } = new();
 
     public AccessOptions Access { get; init; } = new();

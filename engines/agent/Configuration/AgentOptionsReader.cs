@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.Json;
+using Ham4Db.OpenGaussAgent.Joining;
 using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
 
@@ -19,12 +21,30 @@ internal static class AgentOptionsReader
         }
         try
         {
-            return Read(
-                new ConfigurationBuilder()
-                    .AddJsonFile(Path.GetFullPath(file), optional: false, reloadOnChange: false)
-                    .AddEnvironmentVariables(EnvironmentPrefix)
-                    .Build()
+            var builder = new ConfigurationBuilder().AddJsonFile(
+                Path.GetFullPath(file),
+                optional: false,
+                reloadOnChange: false
             );
+            var own = builder.Build();
+            if (
+                !own.GetChildren().Any()
+                && !new ConfigurationBuilder().AddEnvironmentVariables(EnvironmentPrefix).Build().GetChildren().Any()
+            )
+            {
+                throw new ConfigurationException(
+                    $"{file} configures nothing yet. Run 'ham4db-agent join', or edit that file."
+                );
+            }
+
+            var sent = own["HostFolder"] is { Length: > 0 } folder
+                ? File.ReadAllText(new HostFiles(folder).Settings)
+                : "{}";
+            var all = new ConfigurationBuilder()
+                .AddConfiguration(own)
+                .AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(sent)))
+                .AddEnvironmentVariables(EnvironmentPrefix);
+            return Read(all.Build()) with { HostSettings = sent };
         }
         catch (UnauthorizedAccessException e)
         {
@@ -57,6 +77,7 @@ internal static class AgentOptionsReader
             ListenAddress = listen,
             Port = reader.Number("Port", preset.Port, 0, 65534),
             StateFolder = stateFolder,
+            HostFolder = reader.Text("HostFolder"),
             Database = ReadDatabase(reader, stateFolder),
             Access = ReadAccess(reader),
             Original = new()
@@ -119,6 +140,7 @@ internal static class AgentOptionsReader
             ManagerUser = reader.Text("Database:ManagerUser"),
             ReplicationUser = reader.Text("Database:ReplicationUser"),
             PassFile = reader.Text("Database:PassFile"),
+            SourceAuthorityFile = reader.Text("Database:SourceAuthorityFile"),
             LogFile = reader.Text("Database:LogFile", Path.Combine(stateFolder, "postgresql.log")),
             ConfigFile = reader.Text("Database:ConfigFile"),
             KeepFiles = reader.List("Database:KeepFiles", preset.KeepFiles),
@@ -139,13 +161,15 @@ internal static class AgentOptionsReader
     {
         var isMariaDb = reader.Text("Database:Engine").Equals("mariadb", StringComparison.OrdinalIgnoreCase);
         var service = reader.Text("Database:Service", isMariaDb ? "mariadb" : "mysql");
+        var password = reader.Text("Database:Password");
         var passwordFile = reader.Text("Database:PasswordFile");
         return new()
         {
             IsMariaDb = isMariaDb,
             WorkFolder = reader.Text("Database:WorkFolder", stateFolder),
             Socket = reader.Text("Database:Socket", new MySqlOptions().Socket),
-            Password = passwordFile.Length > 0 ? FirstLine("Database:PasswordFile", passwordFile, reader.Errors) : "",
+            Password =
+                passwordFile.Length > 0 ? FirstLine("Database:PasswordFile", passwordFile, reader.Errors) : password,
             StartCommand = reader.List("Database:StartCommand", ["systemctl", "--no-ask-password", "start", service]),
             StopCommand = reader.List("Database:StopCommand", ["systemctl", "--no-ask-password", "stop", service]),
             RestartCommand = reader.List("Database:RestartCommand", []),

@@ -27,6 +27,9 @@ internal sealed record DatabaseOptions
     /// <summary>Passwords, in the form of libpq's .pgpass; they are in no argument of any program. Empty: libpq's own.</summary>
     public string PassFile { get; init; } = "";
 
+    /// <summary>The CA that must have issued a PostgreSQL source's certificate; empty to keep the standby's own settings.</summary>
+    public string SourceAuthorityFile { get; init; } = "";
+
     /// <summary>Where a PostgreSQL that the agent starts writes its log; empty: <c>postgresql.log</c> in the state folder.</summary>
     public string LogFile { get; init; } = "";
 

@@ -6,6 +6,7 @@ using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Http;
 using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Joining;
 using Ham4Db.OpenGaussAgent.MySql;
 using Ham4Db.OpenGaussAgent.OpenGauss;
 using Ham4Db.OpenGaussAgent.PostgreSql;
@@ -51,6 +52,11 @@ internal static class AgentHost
             .AddSingleton<HttpAnswers>()
             .AddHostedService<LoginCheck>();
         AddEngine(builder.Services, options.Database);
+        if (options.HostFolder.Length > 0)
+        {
+            AddJoinedHost(builder.Services, options.Database.Engine);
+        }
+
         builder.Services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = LongestMessage);
         builder.WebHost.ConfigureKestrel(kestrel => Listen(kestrel, options));
         builder.WebHost.UseSockets(sockets => sockets.MaxWriteBufferSize = BulkCopy.BlockBytes);
@@ -139,6 +145,23 @@ internal static class AgentHost
             .AddSingleton<FileLayout>()
             .AddSingleton<IDatabase, MySqlDatabase>()
             .AddSingleton<IDataReplacement, MySqlReplacement>();
+    }
+
+    private static void AddJoinedHost(IServiceCollection services, Engine engine)
+    {
+        services
+            .AddSingleton<HostSync>()
+            .AddSingleton<PortTest>()
+            .AddSingleton<HostSetup>()
+            .AddHostedService<HostUpkeep>();
+        if (engine == Engine.Mysql)
+        {
+            services.AddSingleton<IServerSetup, RootHelper>();
+        }
+        else if (engine == Engine.Postgresql)
+        {
+            services.AddSingleton<IServerSetup, PostgreSqlSetup>();
+        }
     }
 
     private static void SetPorts(AgentPorts ports, int[] found)

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Ham4Db.OpenGaussAgent.Access;
 using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Joining;
 using Ham4Db.OpenGaussAgent.MySql;
 using Ham4Db.OpenGaussAgent.Protocol;
 
@@ -16,7 +17,8 @@ internal sealed class InstanceAgentService(
     TermFile term,
     IDatabase database,
     ServerProof proof,
-    BackupDonor? donor = null
+    BackupDonor? donor = null,
+    HostSetup? setup = null
 ) : InstanceAgent.InstanceAgentBase
 {
     public override Task<Instance> Describe(DescribeRequest request, ServerCallContext context)
@@ -97,6 +99,15 @@ internal sealed class InstanceAgentService(
                     new Status(StatusCode.Unimplemented, "Only an agent with the engine mariadb streams backups.")
                 )
         );
+    }
+
+    public override Task<SetupAnswer> SetUp(SetupRequest request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        return setup?.RunAsync(request, context.CancellationToken)
+            ?? throw new RpcException(
+                new Status(StatusCode.FailedPrecondition, "This host has not joined. Run 'ham4db-agent join' there.")
+            );
     }
 
     // A description of the wrong server does harm too: the manager would take its death for the member's.

@@ -101,4 +101,10 @@ internal static partial class Log
 
     [LoggerMessage(51, LogLevel.Warning, "{File} is damaged and is ignored. A manager may repeat its operation.")]
     public static partial void DamagedOperation(ILogger logger, string file);
+
+    [LoggerMessage(60, LogLevel.Information, "The managers have sent new settings. The agent restarts to apply them.")]
+    public static partial void RestartsForSettings(ILogger logger);
+
+    [LoggerMessage(61, LogLevel.Warning, "This host's settings and certificate may be outdated: {Message}")]
+    public static partial void NotCurrent(ILogger logger, string message);
 }

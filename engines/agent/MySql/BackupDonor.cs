@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Ham4Db.OpenGaussAgent.Access;
 using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Instances;
@@ -19,7 +20,8 @@ internal sealed class BackupDonor(
     MySqlServer server,
     DatabasePrograms programs,
     CommandRunner runner,
-    TimeProvider time
+    TimeProvider time,
+    OwnCertificate certificate
 )
 {
     public const string Route = "/backup";
@@ -30,7 +32,6 @@ internal sealed class BackupDonor(
     private static readonly TimeSpan TicketLifetime = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<string, long> _tickets = new(StringComparer.Ordinal);
-    private readonly string _certificate = Fingerprint(options.Access);
 
     public BackupOffer Offer()
     {
@@ -40,7 +41,8 @@ internal sealed class BackupDonor(
         }
         var ticket = RandomNumberGenerator.GetHexString(64);
         _tickets[Hash($"Bearer {ticket}")] = time.GetTimestamp();
-        return new() { Ticket = ticket, CertificateSha256 = _certificate };
+        var fingerprint = certificate.Files?.Current.TargetCertificate.GetCertHashString(HashAlgorithmName.SHA256);
+        return new() { Ticket = ticket, CertificateSha256 = fingerprint ?? "" };
     }
 
     public async Task ServeAsync(HttpContext context)
@@ -79,14 +81,4 @@ internal sealed class BackupDonor(
     }
 
     private static string Hash(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
-
-    private static string Fingerprint(AccessOptions access)
-    {
-        if (!access.UsesTls)
-        {
-            return "";
-        }
-        using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(access.CertificateFile));
-        return certificate.GetCertHashString(HashAlgorithmName.SHA256);
-    }
 }

@@ -18,6 +18,30 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
     public static bool IsLoginRefused(ActionFailedException failure) =>
         failure.InnerException is MySqlException { SqlState: "28000" };
 
+    /// <summary>The rows of all results of some statements, as text.</summary>
+    public static async Task<List<string[]>> ReadRowsAsync(
+        MySqlConnection connection,
+        string sql,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var command = new MySqlCommand(sql, connection);
+        await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+        var rows = new List<string[]>();
+        do
+        {
+            while (await reader.ReadAsync(cancellationToken))
+            {
+                rows.Add([
+                    .. Enumerable
+                        .Range(0, reader.FieldCount)
+                        .Select(column => Convert.ToString(reader[column], CultureInfo.InvariantCulture) ?? ""),
+                ]);
+            }
+        } while (await reader.NextResultAsync(cancellationToken));
+        return rows;
+    }
+
     /// <summary>Returns when the server answers.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -156,21 +180,7 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
         {
             await using var connection = new MySqlConnection(settings.ConnectionString);
             await connection.OpenAsync(cancellationToken);
-            await using var command = new MySqlCommand(sql, connection);
-            await using var reader = await command.ExecuteReaderAsync(cancellationToken);
-            var rows = new List<string[]>();
-            do
-            {
-                while (await reader.ReadAsync(cancellationToken))
-                {
-                    rows.Add([
-                        .. Enumerable
-                            .Range(0, reader.FieldCount)
-                            .Select(column => Convert.ToString(reader[column], CultureInfo.InvariantCulture) ?? ""),
-                    ]);
-                }
-            } while (await reader.NextResultAsync(cancellationToken));
-            return rows;
+            return await ReadRowsAsync(connection, sql, cancellationToken);
         }
         catch (Exception e) when (e is MySqlException or IOException or System.Net.Sockets.SocketException)
         {

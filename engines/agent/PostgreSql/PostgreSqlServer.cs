@@ -63,12 +63,12 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
         return result.TimedOut ? throw new ActionFailedException("postgres", result) : result.Output.Trim();
     }
 
-    public Task StartAsync(IActionProgress progress, CancellationToken cancellationToken) =>
+    public Task StartAsync(IActionProgress? progress, CancellationToken cancellationToken) =>
         StartAsync(HowToStart(), progress, cancellationToken);
 
     public async Task StartAsync(
         (string Program, IReadOnlyList<string> Arguments) command,
-        IActionProgress progress,
+        IActionProgress? progress,
         CancellationToken cancellationToken
     )
     {

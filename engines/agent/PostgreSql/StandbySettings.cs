@@ -50,6 +50,12 @@ internal static class StandbySettings
             settings["user"] = options.Database.ReplicationUser;
             settings.Remove("password");
         }
+        if (options.Database.SourceAuthorityFile.Length > 0)
+        {
+            settings["sslmode"] = "verify-full";
+            settings["sslrootcert"] = options.Database.SourceAuthorityFile;
+        }
+
         if (options.Database.PassFile.Length > 0)
         {
             settings["passfile"] = options.Database.PassFile;

@@ -52,6 +52,9 @@ public sealed record RecoveryPolicy
     /// <summary>An account of replication is configured, so that it need not be read from an instance.</summary>
     public bool HasReplicationCredentials { get; init; }
 
+    /// <summary>The replication account that a password rotation has replaced; null for none.</summary>
+    public string? RetiredReplicationUser { get; init; }
+
     /// <summary>Making a MySQL server read-only also sets super_read_only.</summary>
     public bool UsesSuperReadOnly { get; init; } = true;
 

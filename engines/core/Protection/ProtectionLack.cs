@@ -7,4 +7,17 @@ namespace Ham4Db.Core.Protection;
 /// <param name="Description">What is missing or unknown.</param>
 /// <param name="Remedy">What to do about it on this engine.</param>
 /// <param name="Servers">The servers that it concerns; empty if it concerns the cluster or the manager.</param>
-public sealed record ProtectionLack(string Code, string Description, string Remedy, IReadOnlyList<InstanceKey> Servers);
+public sealed record ProtectionLack(string Code, string Description, string Remedy, IReadOnlyList<InstanceKey> Servers)
+{
+    /// <summary>Whether a well configured cluster of two servers may have it.</summary>
+    public bool IsUsualForPair() =>
+        Code
+            is LackCode.TooFewServers
+                or LackCode.TooFewAcknowledgers
+                or LackCode.DegradePolicy
+                or LackCode.DataLossPolicy
+                or LackCode.MissingWitnesses;
+
+    /// <summary>Whether only a change of an application's privileges can end it.</summary>
+    public bool IsAboutPrivileges() => Code == LackCode.PrivilegedAccounts;
+}

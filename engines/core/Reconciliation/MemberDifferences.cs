@@ -80,6 +80,15 @@ internal static partial class MemberDifferences
             yield return new(key, DifferenceKind.Credentials, $"{channel.Source} refuses the login of {key}.");
         }
 
+        if (channel.IsRunning && channel.User == policy.RetiredReplicationUser)
+        {
+            yield return new(
+                key,
+                DifferenceKind.Credentials,
+                $"{key} uses the replication account from before the password rotation."
+            );
+        }
+
         if (channel.HasOtherPassword)
         {
             yield return new(

@@ -32,9 +32,10 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
         {
             throw new InstanceUnreachableException(refusal);
         }
-        if (options.TlsMode != TlsMode.Preferred)
+        var tlsMode = TlsModeOf(key);
+        if (tlsMode != TlsMode.Preferred)
         {
-            return await OpenAsync(key, options.TlsMode, timeout, cancellationToken);
+            return await OpenAsync(key, tlsMode, timeout, cancellationToken);
         }
         if (_plainSince.TryGetValue(key, out var since) && Stopwatch.GetElapsedTime(since) < PlainFor)
         {
@@ -70,7 +71,7 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
         {
             using var connection = await OpenAsync(
                 key,
-                options.TlsMode == TlsMode.Disabled ? TlsMode.Preferred : options.TlsMode,
+                TlsModeOf(key) is not TlsMode.Disabled and var tlsMode ? tlsMode : TlsMode.Preferred,
                 timeout,
                 cancellationToken
             );
@@ -271,9 +272,10 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
             CancellationTimeout = -1,
             Keepalive = 15,
         };
-        if (options.TlsCaFile.Length > 0)
+        var authorityFile = options.AuthorityFileFor(key) is { Length: > 0 } own ? own : options.TlsCaFile;
+        if (authorityFile.Length > 0)
         {
-            builder.SslCa = options.TlsCaFile;
+            builder.SslCa = authorityFile;
         }
         if (options.TlsCertificateFile.Length > 0)
         {
@@ -285,6 +287,9 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
         }
         return builder.ConnectionString;
     }
+
+    private TlsMode TlsModeOf(InstanceKey key) =>
+        options.AuthorityFileFor(key).Length > 0 ? TlsMode.VerifyHost : options.TlsMode;
 
     private static MySqlSslMode Ssl(TlsMode mode) =>
         mode switch

@@ -120,8 +120,7 @@ internal sealed class PostgreSqlAccessCheck(ConnectionOpener opener, PostgreSqlE
         new ConnectionOpener(
             options with
             {
-                User = credentials.User,
-                Password = credentials.Password,
+                AccountFor = _ => (credentials.User, credentials.Password),
             }
         ).OpenReplicationAsync(key, timeout, cancellationToken);
 }

@@ -14,7 +14,10 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
 {
     private const string VerifyHost = "verify-full";
 
-    private readonly ConcurrentDictionary<(InstanceKey Key, string Host), NpgsqlDataSource> _sources = new();
+    private readonly ConcurrentDictionary<
+        (InstanceKey Key, string Host, (string, string)? Account),
+        NpgsqlDataSource
+    > _sources = new();
 
     /// <summary>Connects and logs in within <paramref name="timeout"/>, however long the server hangs.</summary>
     /// <exception cref="InstanceUnreachableException">It did not work; the failure says why.</exception>
@@ -102,7 +105,7 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
                 .AddressesOf(key, cancellationToken)
                 .AsTask()
                 .WaitAsync(timeout > TimeSpan.Zero ? timeout : TimeSpan.FromMilliseconds(1), cancellationToken);
-            return options.SslMode == VerifyHost ? [key.Host] : [.. addresses.Select(address => address.ToString())];
+            return SslModeOf(key) == VerifyHost ? [key.Host] : [.. addresses.Select(address => address.ToString())];
         }
         catch (Exception exception) when (exception is SocketException or TimeoutException)
         {
@@ -118,7 +121,9 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
         CancellationToken cancellationToken
     )
     {
-        var connection = _sources.GetOrAdd((key, host), SourceOf).CreateConnection();
+        var connection = _sources
+            .GetOrAdd((key, host, options.AccountFor(key)), target => SourceOf(target.Key, target.Host))
+            .CreateConnection();
         var opening = connection.OpenAsync(CancellationToken.None);
         try
         {
@@ -154,22 +159,26 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
     }
 
     // Answers are asked for as text: the server's types need not be known, which saves a look at its catalogue.
-    private NpgsqlDataSource SourceOf((InstanceKey Key, string Host) target) =>
-        new NpgsqlDataSourceBuilder(ConnectionString(target.Key, target.Host))
+    private NpgsqlDataSource SourceOf(InstanceKey key, string host) =>
+        new NpgsqlDataSourceBuilder(ConnectionString(key, host))
             .ConfigureTypeLoading(types => types.EnableTypeLoading(false))
             .Build();
 
+    private string SslModeOf(InstanceKey key) =>
+        options.AuthorityFileFor(key).Length > 0 ? VerifyHost : options.SslMode;
+
     private string ConnectionString(InstanceKey key, string host)
     {
+        var (user, password) = options.AccountFor(key) ?? (options.User, options.Password);
         var builder = new NpgsqlConnectionStringBuilder
         {
             Host = host,
             Port = key.Port,
             Database = options.Database,
-            Username = options.User,
-            Password = options.Password,
+            Username = user,
+            Password = password,
             ApplicationName = "ham4db",
-            SslMode = Enum.Parse<SslMode>(options.SslMode.Replace("-", "", StringComparison.Ordinal), ignoreCase: true),
+            SslMode = Enum.Parse<SslMode>(SslModeOf(key).Replace("-", "", StringComparison.Ordinal), ignoreCase: true),
             Pooling = false,
             Enlist = false,
             Multiplexing = false,
@@ -182,9 +191,10 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
             // Literals are quoted by doubling the quote alone. A standby refuses serializable transactions.
             Options = @"-c standard_conforming_strings=on -c default_transaction_isolation=read\ committed",
         };
-        if (options.RootCertificateFile.Length > 0)
+        var authorityFile = options.AuthorityFileFor(key) is { Length: > 0 } own ? own : options.RootCertificateFile;
+        if (authorityFile.Length > 0)
         {
-            builder.RootCertificate = options.RootCertificateFile;
+            builder.RootCertificate = authorityFile;
         }
         return builder.ConnectionString;
     }

@@ -112,7 +112,8 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
         while (true)
         {
             using var found = CancellationTokenSource.CreateLinkedTokenSource(closing.Token);
-            var asked = address.Hosts.Select(host => Task.Run(() => AskAsync(host, isFirst, found.Token))).ToList();
+            var hosts = address.Hosts.Union(address.FurtherHosts?.Invoke() ?? []);
+            var asked = hosts.Select(host => Task.Run(() => AskAsync(host, isFirst, found.Token))).ToList();
             for (var left = asked.ToList(); left.Count > 0 && !asked.Exists(TakesWrites); )
             {
                 left.Remove(await Task.WhenAny(left));

@@ -41,6 +41,9 @@ public sealed record StoreAddress
     /// <summary>One or more; the one that takes writes is used.</summary>
     public required IReadOnlyList<StoreHost> Hosts { get; init; }
 
+    /// <summary>The servers that have joined the cluster of <see cref="Hosts"/>; null if they are unknown.</summary>
+    public Func<IEnumerable<StoreHost>>? FurtherHosts { get; init; }
+
     /// <summary>The schema on MySQL and MariaDB, the database on PostgreSQL.</summary>
     public string Schema { get; init; } = DefaultSchema;
 

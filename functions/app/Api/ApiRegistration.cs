@@ -14,6 +14,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.RollingRestarts;
 using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Setup;
 using Ham4Db.Functions.Telemetry;
 using Ham4Db.Storage;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -40,6 +41,7 @@ public static class ApiRegistration
             .AddSingleton<FleetLookup>()
             .AddSingleton<RoleChecks>()
             .AddRollingRestarts()
+            .AddSetup()
             .AddSingleton<Audit>()
             .AddSingleton<Instances>()
             .AddSingleton<Recoveries>()
@@ -150,6 +152,9 @@ public static class ApiRegistration
             .AddEndpoints<CheckEndpoints>()
             .AddEndpoints<DesiredStateEndpoints>()
             .AddEndpoints<RebuildEndpoints>()
+            .AddEndpoints<JoinEndpoints>()
+            .AddEndpoints<HostEndpoints>()
+            .AddEndpoints<SetupEndpoints>()
             .AddEndpoints<SeedEndpoints>()
             .AddEndpoints<MeasurementEndpoints>()
             .AddEndpoints<ManagerEndpoints>()

@@ -32,6 +32,8 @@ public static class DurableNames
     public const string RepointReplicas = "RepointReplicas";
     public const string RestartCluster = "RestartCluster";
     public const string RunRestartStep = "RunRestartStep";
+    public const string RunSetupStep = "RunSetupStep";
+    public const string SetUpCluster = "SetUpCluster";
     public const string SwitchPrimary = "SwitchPrimary";
     public const string UndoFailover = "UndoFailover";
 #pragma warning restore CS1591

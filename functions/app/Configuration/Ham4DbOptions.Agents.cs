@@ -1,7 +1,15 @@
+using Ham4Db.Functions.Configuration.Joining;
+
 namespace Ham4Db.Functions.Configuration;
 
 public sealed partial record Ham4DbOptions
 {
+    /// <summary>The CA from <c>ham4db init</c>. It lets hosts join, and supplies TLS for the API and the agents.</summary>
+    public string AuthorityFolder { get; init; } = "";
+
+    /// <summary>The settings of joined hosts and their clusters. They come from the store, so they are no key.</summary>
+    internal StoredSettings Stored { get; set; } = StoredSettings.None;
+
     /// <summary>Must equal each agent's <c>Access:Token</c>.</summary>
     [OptionRule(Secret = true)]
     public string AgentToken { get; init; } = "";

@@ -34,7 +34,9 @@ public static class Policies
                 options.FailMasterPromotionOnLagMinutes > 0 ? options.FailMasterPromotionOnLagMinutes * 60L : null,
             FailPromotionIfApplierBehind = options.FailMasterPromotionIfSQLThreadNotUpToDate,
             MaintenanceLagSeconds = options.ReasonableMaintenanceReplicationLagSeconds,
-            HasReplicationCredentials = options.MySQLReplicationUser.Length > 0,
+            HasReplicationCredentials =
+                options.MySQLReplicationUser.Length > 0 || options.Stored.AccountsOf(topology) is not null,
+            RetiredReplicationUser = options.Stored.AccountsOf(topology)?.RetiredReplica,
             UsesSuperReadOnly = options.UseSuperReadOnly,
             VerifyReplicationFilters = options.VerifyReplicationFilters,
             CoPrimaryMustPromoteOther = options.CoMasterRecoveryMustPromoteOtherCoMaster,
@@ -96,14 +98,18 @@ public static class Policies
 
     /// <summary>What may be lost in a cluster.</summary>
     public static DataLossPolicy DataLossOf(Ham4DbOptions options, ClusterTopology topology) =>
-        ParseDataLoss(Choose(options.DataLossPolicyByCluster, options, topology), options);
+        ParseDataLoss(Choose(options.DataLossPolicyByCluster, options, topology))
+        ?? options.Stored.DataLossOf(topology)
+        ?? options.DataLossPolicy;
 
     /// <summary>What may be lost in the cluster that had these names. A demotion can change them during a recovery.</summary>
     public static DataLossPolicy DataLossOf(Ham4DbOptions options, string name, string alias) =>
-        ParseDataLoss(Choose(options.DataLossPolicyByCluster, new ClusterNames(name, alias)), options);
+        ParseDataLoss(Choose(options.DataLossPolicyByCluster, new ClusterNames(name, alias)))
+        ?? options.Stored.DataLossOf(name, alias)
+        ?? options.DataLossPolicy;
 
-    private static DataLossPolicy ParseDataLoss(string? chosen, Ham4DbOptions options) =>
-        chosen is null ? options.DataLossPolicy : Enum.Parse<DataLossPolicy>(chosen, ignoreCase: true);
+    private static DataLossPolicy? ParseDataLoss(string? chosen) =>
+        chosen is null ? null : Enum.Parse<DataLossPolicy>(chosen, ignoreCase: true);
 
     private static string? Choose(
         IReadOnlyDictionary<string, string> byCluster,

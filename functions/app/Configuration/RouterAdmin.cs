@@ -14,4 +14,7 @@ public abstract record RouterAdmin
 
     /// <summary>A client certificate with its key (PEM).</summary>
     public string CertFile { get; init; } = "";
+
+    /// <summary>The SHA-256 of the only certificate that is accepted; empty to verify it against the CAs.</summary>
+    internal string Fingerprint { get; init; } = "";
 }

@@ -16,6 +16,8 @@ public static class AgentSettings
             CertificateFile = options.AgentCertFile,
             KeyFile = options.AgentKeyFile,
             AuthorityFile = options.AgentCAFile,
+            PublicKeyOf = host =>
+                options.Stored.FindHost(host) is { IsManager: false } joined ? joined.PublicKey : null,
             RefusalFor = agent => allowed.Refuse(agent.Host, agent.Port),
             Resolve = async (host, port, cancellationToken) =>
                 await allowed.ResolveAllowedAsync(host, port, cancellationToken),

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Model;
 using Ham4Db.Engines.MySql;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Hosts;
@@ -13,10 +14,8 @@ public static class MySqlEngineSettings
         {
             User = options.MySQLTopologyUser,
             Password = options.MySQLTopologyPassword,
-            AccountFor = key =>
-                options.MySQLTopologyCredentials.FirstOrDefault(account => account.Matches(key)) is { } own
-                    ? new MySqlAccount(own.User, own.Password)
-                    : null,
+            AccountFor = key => FindAccount(options, key),
+            AuthorityFileFor = key => options.Stored.AuthorityFileOf(key),
             RefusalFor = key => allowed.Refuse(key.Host, key.Port),
             AddressesOf = allowed.AddressesOfAsync,
             ConnectTimeout = TimeSpan.FromSeconds(options.MySQLConnectTimeoutSeconds),
@@ -49,6 +48,17 @@ public static class MySqlEngineSettings
                 _ => HostNameMethod.HostName,
             },
         };
+
+    private static MySqlAccount? FindAccount(Ham4DbOptions options, InstanceKey key)
+    {
+        if (options.Stored.AccountsOf(key) is { } stored)
+        {
+            return new(stored.Manager, stored.ManagerPassword);
+        }
+
+        var own = options.MySQLTopologyCredentials.FirstOrDefault(account => account.Matches(key));
+        return own is null ? null : new(own.User, own.Password);
+    }
 
     private static TlsMode Tls(Ham4DbOptions options) =>
         options switch

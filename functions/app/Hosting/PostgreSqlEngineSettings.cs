@@ -13,6 +13,9 @@ public static class PostgreSqlEngineSettings
         {
             User = options.PostgreSQLTopologyUser,
             Password = options.PostgreSQLTopologyPassword,
+            AccountFor = key =>
+                options.Stored.AccountsOf(key) is { } stored ? (stored.Manager, stored.ManagerPassword) : null,
+            AuthorityFileFor = key => options.Stored.AuthorityFileOf(key),
             ReplicationAccount = () => new(options.PostgreSQLReplicationUser, options.PostgreSQLReplicationPassword),
             Database = options.PostgreSQLTopologyDatabase,
             SslMode = options.PostgreSQLTopologySSLMode,

@@ -215,12 +215,25 @@ public static class ServiceRegistration
         var connection = StoreConnection(options);
         return provider.GetRequiredService<ThisManager>().IsOneOfSeveral && StoreAddress.IsOne(connection)
             ? SharedStorage.Open(
-                () => TableStoreFactory.Open(connection),
+                () => OpenShared(StoreAddress.Parse(connection), options),
                 options.DataFolder,
                 provider.GetRequiredService<ILogger<ManagerHeartbeats>>(),
                 provider.GetRequiredService<TimeProvider>()
             )
             : TableStoreFactory.Open(connection);
+    }
+
+    // A store on a managed cluster must be found on a primary that joined after the store's address was written.
+    private static SqlTableStore OpenShared(StoreAddress address, Ham4DbOptions options)
+    {
+        var names = address.Hosts.Select(host => host.Name).ToList();
+        return new(
+            address with
+            {
+                FurtherHosts = () =>
+                    options.Stored.HostsBeside(names).Select(host => new StoreHost(host.Name, host.Port)),
+            }
+        );
     }
 
     private static string StoreConnection(Ham4DbOptions options) =>

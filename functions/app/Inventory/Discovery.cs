@@ -157,7 +157,8 @@ public sealed class Discovery(
 
     /// <summary>Whether an instance is never to be probed.</summary>
     public bool IsIgnored(InstanceKey key) =>
-        HostFilters.Matches(options.DiscoveryIgnoreHostnameFilters, key.Host, key.Port);
+        HostFilters.Matches(options.DiscoveryIgnoreHostnameFilters, key.Host, key.Port)
+        || options.Stored.IsRemoved(key);
 
     // Discoveries of one server take turns. Otherwise each of its names would find it unknown, and add it.
     private async Task<T> InTurnAsync<T>(
@@ -252,8 +253,13 @@ public sealed class Discovery(
         return (null, isCopy);
     }
 
-    private static ProbeOutcome Ignored(InstanceKey key) =>
-        new(null, new ProbeFailure(ProbeFailureKind.NotAllowed, $"{key} matches DiscoveryIgnoreHostnameFilters."));
+    private ProbeOutcome Ignored(InstanceKey key)
+    {
+        var reason = options.Stored.IsRemoved(key)
+            ? "was removed with 'ham4db hosts remove'"
+            : "matches DiscoveryIgnoreHostnameFilters";
+        return new(null, new ProbeFailure(ProbeFailureKind.NotAllowed, $"{key} {reason}."));
+    }
 
     private Task<ProbeOutcome> ProbeAsync(InstanceKey key, CancellationToken cancellationToken) =>
         engines.For(key).ProbeAsync(key, Timeout, cancellationToken);

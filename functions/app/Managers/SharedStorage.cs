@@ -30,6 +30,8 @@ public static class SharedStorage
             FleetTables.AgentHolds,
             FleetTables.Tags,
             FleetTables.Pools,
+            FleetTables.Hosts,
+            FleetTables.Setups,
         ],
         Own:
         [

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Protection;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Joining;
 using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.ReadModel;
@@ -26,7 +27,9 @@ internal static class StoredProtection
             {
                 Hold = StoredHealth.HoldOf(view, global),
                 Candidate = view.Record.Outlook?.Candidate,
-                AdministratorAccounts = view.Options.AdministratorAccounts,
+                AdministratorAccounts = view.Options.Stored.AccountsOf(topology) is null
+                    ? view.Options.AdministratorAccounts
+                    : [.. view.Options.AdministratorAccounts, .. ClusterAccounts.PrivilegedNames],
             }
         );
     }

@@ -1,10 +1,18 @@
 using Ham4Db.Functions.Monitoring.Shards;
 using Ham4Db.Functions.RollingRestarts;
+using Ham4Db.Functions.Setup;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Retention;
 
 /// <summary>Keeps the store in order, so that nothing in it grows for ever.</summary>
-public sealed class UpkeepTimer(HousekeepingJob caretaker, Purge purge, RestartLauncher restarts, Leadership lead)
+public sealed class UpkeepTimer(
+    HousekeepingJob caretaker,
+    Purge purge,
+    RestartLauncher restarts,
+    Leadership lead,
+    IServiceProvider services
+)
 {
     private const int RowsPerRun = 20_000;
 
@@ -18,7 +26,8 @@ public sealed class UpkeepTimer(HousekeepingJob caretaker, Purge purge, RestartL
         lead.IsOurs
             ? Task.WhenAll(
                 caretaker.RunAsync(client, context.CancellationToken),
-                restarts.ResumeOrphansAsync(client, context.CancellationToken)
+                restarts.ResumeOrphansAsync(client, context.CancellationToken),
+                services.GetRequiredService<SetupLauncher>().ResumeOrphansAsync(client, context.CancellationToken)
             )
             : Task.CompletedTask;
 

@@ -25,7 +25,11 @@ internal sealed record Router(
     public Func<DatabaseEngine, bool> Speaks { get; private init; } = _ => true;
 
     public static bool AreConfigured(Ham4DbOptions options) =>
-        options.HAProxyAdmins.Count + options.PgBouncerAdmins.Count + options.ProxySQLAdmins.Count > 0;
+        options.HAProxyAdmins.Count
+            + options.Stored.Routers.Count
+            + options.PgBouncerAdmins.Count
+            + options.ProxySQLAdmins.Count
+        > 0;
 
     public static Router Of(HAProxyAdmin admin) =>
         new($"HAProxy {admin.Address}", admin.WriterBackend, admin.Clusters, (members, stop) =>

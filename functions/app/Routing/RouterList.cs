@@ -7,7 +7,7 @@ public class RouterList(Ham4DbOptions options)
 {
     internal virtual List<Router> All() =>
         [
-            .. options.HAProxyAdmins.Select(Router.Of),
+            .. options.HAProxyAdmins.Concat(options.Stored.Routers).Select(Router.Of),
             .. options.PgBouncerAdmins.Select(Router.Of),
             .. options.ProxySQLAdmins.Select(admin => Router.Of(admin, CountNodes(admin))),
         ];

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Ham4Db.Functions.Configuration;
 
@@ -101,6 +102,11 @@ internal static class RouterSocket
         {
             TargetHost = host,
             CertificateChainPolicy = policy,
+            RemoteCertificateValidationCallback =
+                admin.Fingerprint.Length == 0
+                    ? null
+                    : (_, certificate, _, _) =>
+                        certificate?.GetCertHashString(HashAlgorithmName.SHA256) == admin.Fingerprint,
             ClientCertificates =
                 admin.CertFile.Length == 0 ? null : [X509Certificate2.CreateFromPemFile(admin.CertFile)],
         };

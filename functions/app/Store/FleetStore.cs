@@ -50,6 +50,7 @@ public sealed class FleetStore
         Tags = new(store);
         Routes = new(store);
         Restarts = new(store);
+        Setups = new(store);
         PrimaryEndpoints = new(store);
         PublishedKeys = new(store);
         Deliveries = new(store);
@@ -155,6 +156,9 @@ public sealed class FleetStore
 
     /// <inheritdoc cref="RestartRepository"/>
     public RestartRepository Restarts { get; }
+
+    /// <inheritdoc cref="SetupRepository"/>
+    public SetupRepository Setups { get; }
 
     /// <inheritdoc cref="PublishedKeyRepository"/>
     public PublishedKeyRepository PublishedKeys { get; }

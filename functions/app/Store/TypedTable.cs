@@ -77,6 +77,28 @@ internal sealed class TypedTable<T>(ITableStore store, string name)
             cancellationToken
         );
 
+    /// <summary>Creates or changes a row. The change is applied again if another writer was faster.</summary>
+    /// <returns>The result of the change; null, which stores nothing, if it does not apply.</returns>
+    public async Task<T?> ChangeAsync(string key, Func<T?, T?> change, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var row = await FindRowAsync(key, cancellationToken);
+            var before = row?.Value;
+            var after = change(before);
+            if (after is null || after.Equals(before))
+            {
+                return after;
+            }
+
+            var version = await TrySaveAsync(key, after, row?.Version, cancellationToken);
+            if (version is not null)
+            {
+                return after;
+            }
+        }
+    }
+
     public Task WriteBatchAsync(IReadOnlyList<RowWrite> writes, CancellationToken cancellationToken) =>
         store.WriteBatchAsync(name, writes, cancellationToken);
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
+using Ham4Db.Engines.Shared.Joining;
 
 namespace Ham4Db.Cli.Client;
 
@@ -23,12 +24,12 @@ internal sealed class ApiClient : IDisposable
 
     /// <param name="addresses">Where managers are that share a store; the first that answers is asked.</param>
     /// <param name="credentials">Who asks.</param>
-    public ApiClient(IReadOnlyList<Uri> addresses, ApiCredentials credentials)
+    /// <param name="authority">The certificates of the managers' CA; empty for the system's.</param>
+    public ApiClient(IReadOnlyList<Uri> addresses, ApiCredentials credentials, string authority = "")
     {
-        _managers = new ManagerAddresses(
-            addresses,
-            new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(5) }
-        );
+        var handler = new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(5) };
+        handler.SslOptions.CertificateChainPolicy = authority.Length > 0 ? JoinClient.TrustOnly(authority) : null;
+        _managers = new ManagerAddresses(addresses, handler);
         _http = new HttpClient(_managers)
         {
             BaseAddress = addresses[0],

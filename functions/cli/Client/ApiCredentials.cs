@@ -62,7 +62,7 @@ internal sealed record ApiCredentials(AuthenticationHeaderValue? Header)
     /// <summary>Nothing that it holds.</summary>
     public override string ToString() => Header?.Scheme ?? "none";
 
-    private static ApiCredentials Bearer(string token) => new(new AuthenticationHeaderValue("Bearer", token));
+    public static ApiCredentials Bearer(string token) => new(new AuthenticationHeaderValue("Bearer", token));
 
     private static string ReadSecret(string option, string path)
     {

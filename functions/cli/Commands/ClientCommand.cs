@@ -66,7 +66,7 @@ internal static class ClientCommand
                     parsed.GetValue(tokenFile),
                     environment
                 );
-                using var client = new ApiClient(FindApi(parsed.GetValue(api), environment), credentials);
+                using var client = Connect(parsed.GetValue(api), credentials, environment);
                 await run(
                     new CommandRun(parsed, environment, client, new Screen(environment), parsed.GetValue(json)),
                     cancellationToken
@@ -94,14 +94,18 @@ internal static class ClientCommand
         return option;
     }
 
-    private static IReadOnlyList<Uri> FindApi(string? given, CliEnvironment environment)
+    private static ApiClient Connect(string? given, ApiCredentials credentials, CliEnvironment environment)
     {
         var text = given ?? environment.Variable("HAM4DB_API") ?? "";
         if (text.Length == 0)
         {
-            text = DefaultApi;
+            return ClientSettings.Find(environment)?.Connect(credentials)
+                ?? new(ApiClient.ParseAddress(DefaultApi)!, credentials);
         }
-        return ApiClient.ParseAddresses(text) ?? throw new CliException(ExitCodes.Usage, NoAddress("HAM4DB_API", text));
+
+        var addresses = ApiClient.ParseAddresses(text)
+            ?? throw new CliException(ExitCodes.Usage, NoAddress("HAM4DB_API", text));
+        return new(addresses, credentials);
     }
 
     private static string NoAddress(string place, string text) =>

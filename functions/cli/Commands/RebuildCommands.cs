@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Ham4Db.Cli.Client;
+using Ham4Db.Cli.Commands.Setup;
 using Ham4Db.Cli.Rendering;
+using Ham4Db.Functions.State.Setup;
 
 namespace Ham4Db.Cli.Commands;
 
@@ -60,6 +62,21 @@ internal static class RebuildCommands
                 var address = run.Parsed.GetRequiredValue(instance);
                 var name = run.Parsed.GetValue(cluster)
                     ?? await FindClusterAsync(run, address, isMember: mode == "rebuild", cancellationToken);
+                var isPlainAdd = mode == "add" && !run.Parsed.GetValue(other) && !run.Parsed.GetValue(confirm);
+                if (
+                    isPlainAdd
+                    && await SetupCommands.FindUnconfiguredAsync(run, address, name, cancellationToken)
+                        is var (setup, host)
+                )
+                {
+                    await new SetupFollower(run, setup, SetupAction.Add, [host]).RunAsync(
+                        run.Parsed.GetValue(dryRun),
+                        cancellationToken,
+                        waits: !run.Parsed.GetValue(noWait)
+                    );
+                    return;
+                }
+
                 var body = new JsonObject
                 {
                     ["instance"] = address,

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.Configuration.Joining;
 using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Hosting.Warmup;
@@ -60,6 +61,7 @@ internal sealed class AppHost : IAsyncDisposable
         }
         WritableFolder.Ensure(options.DataFolder);
         EnsureNotEmptied(options);
+        EnsureCertificate(options);
         var builder = FunctionsApplication.CreateBuilder([]);
         builder.ConfigureFunctionsWebApplication();
         builder.AddFunctions(typeof(Prober).Assembly);
@@ -162,6 +164,33 @@ internal sealed class AppHost : IAsyncDisposable
                 ExitCodes.DataFolder,
                 $"{store.FullName} is empty, although a manager has used this directory. Restore the file from a backup, or delete it to start without the stored decisions."
             );
+        }
+    }
+
+    private static void EnsureCertificate(Ham4DbOptions options)
+    {
+        try
+        {
+            if (options.AuthorityFolder.Length > 0)
+            {
+                ManagerCertificate.Ensure(
+                    options,
+                    Authority.Load(options.AuthorityFolder),
+                    TimeProvider.System.GetUtcNow()
+                );
+            }
+        }
+        catch (IOException exception)
+        {
+            // With a full disk, the present certificate serves until a renewal succeeds.
+            if (!File.Exists(options.ManagerFile()))
+            {
+                throw new CliException(
+                    ExitCodes.DataFolder,
+                    $"{options.ManagerFile()} cannot be written: {exception.Message}",
+                    exception
+                );
+            }
         }
     }
 

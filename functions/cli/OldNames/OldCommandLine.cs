@@ -31,7 +31,9 @@ internal static class OldCommandLine
         }
 
         var command = OldCommands.Find(options);
-        using var client = new ApiClient(api, Credentials(options, environment));
+        var credentials = Credentials(options, environment);
+        var own = FindGiven(options, environment) is null ? ClientSettings.Find(environment) : null;
+        using var client = own?.Connect(credentials) ?? new ApiClient(api, credentials);
         var answer = await client.ChangeAsync("api/" + command.Path, cancellationToken);
         IEnumerable<string> lines = options["c"] == "api" ? [answer.Text] : command.Print(OldResult.Of(answer.Json));
         foreach (var line in lines)
@@ -41,15 +43,14 @@ internal static class OldCommandLine
         return ExitCodes.Ok;
     }
 
+    private static string? FindGiven(OldOptions options, CliEnvironment environment) =>
+        Array.Find([options["U"], environment.Variable("HAM4DB_API"), environment.Variable("ORCHESTRATOR_API")], text =>
+            !string.IsNullOrWhiteSpace(text)
+        );
+
     private static IReadOnlyList<Uri> FindApi(OldOptions options, CliEnvironment environment)
     {
-        var text = new[]
-        {
-            options["U"],
-            environment.Variable("HAM4DB_API"),
-            environment.Variable("ORCHESTRATOR_API"),
-            ClientCommand.DefaultApi,
-        }.First(t => !string.IsNullOrWhiteSpace(t))!;
+        var text = FindGiven(options, environment) ?? ClientCommand.DefaultApi;
         // Several were given to find the leader among them; here the first that answers will do.
         return ApiClient.ParseAddresses(text)
             ?? throw new CliException(

@@ -30,11 +30,17 @@ internal static class AccessTable
         new("/api/reload-configuration", null, AccessRole.Admin),
         new("/api/v2/settings", true, AccessRole.Admin),
         new("/api/v2/managers", true, AccessRole.Admin),
+        new("/api/v2/hosts", true, AccessRole.Admin),
+        new("/api/v2/join-tokens", true, AccessRole.Admin),
+        new("/api/v2/setups", true, AccessRole.Admin),
         new("/api/v2/clusters/{id}/forget", true, AccessRole.Admin),
         // What agents report. Their credentials are on every database host, and must be good for nothing else.
         new("/api/agent/health", null, AccessRole.Agent),
         new("/api/v2/agents/{agent}", true, AccessRole.Operator),
         new("/api/v2/agents", true, AccessRole.Agent),
+        new("/api/v2/host-reports", true, AccessRole.Agent),
+        // A host that joins has no role yet. These check its join token.
+        new("/api/v2/join", null, AccessRole.None),
         // It reads, but connects to whatever host and port the path names.
         new("/api/resolve", null, AccessRole.Operator),
         new("/api/v2/me", false, AccessRole.Known),

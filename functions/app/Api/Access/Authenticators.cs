@@ -35,6 +35,11 @@ internal sealed class Authenticators
         };
         // First the tokens: the others judge every credential of their kind.
         var all = new List<IAuthenticator>();
+        if (options.AuthorityFolder.Length > 0)
+        {
+            all.Add(new HostAuthenticator(options));
+        }
+
         if (main is null || options.AccessTokens.Count > 0)
         {
             all.Add(new TokenAuthenticator(options, roles));

@@ -1,5 +1,8 @@
 using System.Net;
+using Ham4Db.Core.Model;
 using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Api.Access;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Services;
@@ -23,6 +26,7 @@ internal sealed class AgentRegistration(
     EngineRegistry engines,
     Audit audit,
     TimeProvider time,
+    Ham4DbOptions options,
     ILogger<AgentRegistration> logger
 )
 {
@@ -61,7 +65,8 @@ internal sealed class AgentRegistration(
     public async Task<string?> WarnIfUnmatchedAsync(AgentRecord agent, CancellationToken cancellationToken)
     {
         if (
-            agent.SeenAt - agent.FirstSeenAt < DiscoveryTime
+            IsLeftToSetup(agent)
+            || agent.SeenAt - agent.FirstSeenAt < DiscoveryTime
             || warnings.Unmatched(agent) is not { } warning
             || !await matching.IsUnmatchedAsync(agent, cancellationToken)
         )
@@ -78,6 +83,7 @@ internal sealed class AgentRegistration(
         CancellationToken cancellationToken
     )
     {
+        HostAuthenticator.EnsureOwn(context, report);
         rules.Check(report);
         await directory.RefreshAsync(cancellationToken);
         if (await directory.IsHeldAsync(report, cancellationToken))
@@ -111,7 +117,7 @@ internal sealed class AgentRegistration(
         {
             await NotifyAsync(present, before, context.Caller());
         }
-        if (isWritten)
+        if (isWritten && !IsLeftToSetup(present))
         {
             await DiscoverAsync(present, context.Caller(), cancellationToken);
         }
@@ -123,6 +129,10 @@ internal sealed class AgentRegistration(
         context.Connection.RemoteIpAddress is { } address
         && IPAddress.IsLoopback(address)
         && !context.Request.Headers.ContainsKey("X-Forwarded-For");
+
+    // A joined server has no account for the manager until "create" or "protect", which then discover it.
+    private bool IsLeftToSetup(AgentRecord agent) =>
+        options.Stored.FindHost(agent.Report.Address) is { IsManager: false, Key.Engine: not DatabaseEngine.OpenGauss };
 
     private async Task NotifyAsync(AgentRecord present, AgentRecord? before, Caller caller)
     {

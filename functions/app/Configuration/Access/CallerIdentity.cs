@@ -1,4 +1,5 @@
 using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Setup;
 
 namespace Ham4Db.Functions.Configuration.Access;
 
@@ -15,6 +16,9 @@ internal sealed record CallerIdentity(string Name, string Method, IReadOnlyList<
 
     /// <summary>Whether they said who they are.</summary>
     public bool IsAuthenticated => Name.Length > 0;
+
+    /// <summary>The joined host whose agent calls; null for any other caller.</summary>
+    public JoinedHost? Host { get; init; }
 
     /// <summary>The role that they have everywhere.</summary>
     public AccessRole RoleEverywhere =>

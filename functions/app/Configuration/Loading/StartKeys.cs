@@ -46,6 +46,7 @@ internal static class StartKeys
             nameof(Ham4DbOptions.MySQLTopologySSLSkipVerify),
             nameof(Ham4DbOptions.MySQLTopologyUseMutualTLS),
             nameof(Ham4DbOptions.MySQLTopologyUseMixedTLS),
+            nameof(Ham4DbOptions.AuthorityFolder),
             nameof(Ham4DbOptions.AgentPort),
             nameof(Ham4DbOptions.AgentAnswerSeconds),
             nameof(Ham4DbOptions.OpenGaussRebuildOldPrimary),

@@ -1,13 +1,17 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Replicas;
 
 namespace Ham4Db.Functions.Operations.Steps;
 
 /// <summary>Gives a replica whose login is refused the cluster's replication account.</summary>
-internal sealed class RenewCredentialsStep(TopologyReader reader, ReplicationCredentialSource credentials)
-    : IOperationStep
+internal sealed class RenewCredentialsStep(
+    TopologyReader reader,
+    ReplicationCredentialSource credentials,
+    Ham4DbOptions options
+) : IOperationStep
 {
     private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(5);
 
@@ -40,10 +44,10 @@ internal sealed class RenewCredentialsStep(TopologyReader reader, ReplicationCre
         await run.ProbeTargetAsync(cancellationToken);
         await run.Session.StopReplicationAsync(cancellationToken);
         var status = (await run.ProbeTargetAsync(cancellationToken)).Replication!;
-        var options = new RepointOptions(account) { Position = status.UsesGtid ? null : status.Executed };
+        var repoint = new RepointOptions(account) { Position = status.UsesGtid ? null : status.Executed };
         try
         {
-            await run.Session.RepointAsync(source.Key, options, cancellationToken);
+            await run.Session.RepointAsync(source.Key, repoint, cancellationToken);
         }
         finally
         {
@@ -52,8 +56,16 @@ internal sealed class RenewCredentialsStep(TopologyReader reader, ReplicationCre
     }
 
     // Every start of a standby's replication replaces a password that its source refuses.
-    private static async Task RenewStandbyAsync(StepRun run, CancellationToken cancellationToken)
+    private async Task RenewStandbyAsync(StepRun run, CancellationToken cancellationToken)
     {
+        var status = (await run.ProbeTargetAsync(cancellationToken)).Replication;
+        if (options.Stored.AccountsOf(run.Step.Target) is { } accounts && status?.User == accounts.RetiredReplica)
+        {
+            // The password is in the agent's password file, because PostgreSQL logs primary_conninfo.
+            var account = accounts.Replica with { Password = "" };
+            await run.Session.RepointAsync(status.Source, new(account), cancellationToken);
+        }
+
         await run.Session.StartReplicationAsync(cancellationToken);
         var standby = await run.ProbeTargetAsync(cancellationToken);
         if (standby.Replication is { HasOtherPassword: true })

@@ -18,7 +18,7 @@ public sealed class ReplicationCredentialSource(EngineRegistry engines, Ham4DbOp
     /// <summary>The configured account, else what a replica of the cluster can tell; null when there is none.</summary>
     public async Task<ReplicationCredentials?> FindAsync(ClusterTopology topology, CancellationToken cancellationToken)
     {
-        if (Configured(topology) is { } configured)
+        if ((options.Stored.ReplicationOf(topology) ?? Configured(topology)) is { } configured)
         {
             return configured;
         }

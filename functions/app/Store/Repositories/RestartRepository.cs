@@ -18,29 +18,11 @@ public sealed class RestartRepository(ITableStore store)
 
     /// <summary>Creates or changes a record. The change is applied again if another writer was faster.</summary>
     /// <returns>The result of the change; null, which stores nothing, if it does not apply.</returns>
-    public async Task<RollingRestart?> ChangeAsync(
+    public Task<RollingRestart?> ChangeAsync(
         string clusterId,
         Func<RollingRestart?, RollingRestart?> change,
         CancellationToken cancellationToken
-    )
-    {
-        while (true)
-        {
-            var row = await _restarts.FindRowAsync(clusterId, cancellationToken);
-            var before = row?.Value;
-            var after = change(before);
-            if (after is null || after == before)
-            {
-                return after;
-            }
-
-            var version = await _restarts.TrySaveAsync(clusterId, after, row?.Version, cancellationToken);
-            if (version is not null)
-            {
-                return after;
-            }
-        }
-    }
+    ) => _restarts.ChangeAsync(clusterId, change, cancellationToken);
 
     /// <summary>Removes the records of clusters that are no longer known.</summary>
     public Task<int> PurgeAsync(IReadOnlySet<string> known, int limit, CancellationToken cancellationToken) =>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Ham4Db.Cli.Commands.Setup;
 using Ham4Db.Cli.Hosting;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Functions.Configuration.Loading;
@@ -14,7 +15,11 @@ internal static class StorageCommand
         "a data directory, or a URL such as mysql://user:password@host:3306/ham4db. ${NAME} expands to an environment variable.";
 
     public static Command Create(CliEnvironment environment) =>
-        new("storage", "Move the store between a data directory and a shared database.") { Copy(environment) };
+        new("storage", "Move the store between a data directory and a shared database.")
+        {
+            Copy(environment),
+            ShareCommand.Create(environment),
+        };
 
     private static Command Copy(CliEnvironment environment)
     {

@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Api.Agents;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
@@ -109,6 +110,7 @@ internal sealed class AgentEndpoints(
             UnreachedWitnesses = string.Join(' ', body.Lease?.Unreached ?? []),
             CertificateExpiresAt = body.CertificateExpiresAt,
         };
+        HostAuthenticator.EnsureOwn(context, report);
         var answer = body.IdentityProblem is { Length: > 0 } problem
             ? Disown(report, problem)
             : await AcceptAsync(report, body.Lease, context, cancellationToken);

@@ -1,0 +1,230 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.OpenGaussAgent.Access;
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using MySqlConnector;
+
+namespace Ham4Db.OpenGaussAgent.Joining;
+
+/// <summary>The configuration and the systemd units with which the agent runs beside a server.</summary>
+internal sealed class AgentInstallation(LocalServer server, string name, string user, string group)
+{
+    private const string Units = "/etc/systemd/system";
+    private const int HeartbeatSeconds = 5;
+
+    private static readonly string[] OpenGaussVariables =
+    [
+        "GAUSSHOME",
+        "GPHOME",
+        "GAUSSLOG",
+        "GAUSS_ENV",
+        "GS_CLUSTER_NAME",
+        "LD_LIBRARY_PATH",
+        "PATH",
+        "PGHOST",
+    ];
+
+    private readonly HostFiles _files = new(AuthorityPin.HostFolder);
+
+    private static string Program => Environment.ProcessPath!;
+
+    private string? OptionFolder =>
+        Array.Find(
+            [
+                server.Product == "mariadb" ? "/etc/mysql/mariadb.conf.d" : "/etc/mysql/mysql.conf.d",
+                "/etc/mysql/conf.d",
+                "/etc/my.cnf.d",
+            ],
+            Directory.Exists
+        );
+
+    /// <exception cref="JoinException">The agent could not manage this server.</exception>
+    public void Check()
+    {
+        if (user == "root")
+        {
+            throw new JoinException(
+                "The server runs as root, and the agent would too. Run the server under an account of its own."
+            );
+        }
+
+        if (!server.IsMySql)
+        {
+            return;
+        }
+
+        if (server.Unit.Length == 0 || server.Unit.StartsWith("user@", StringComparison.Ordinal))
+        {
+            throw new JoinException(
+                "systemd has not started the server, so the agent could not restart it. Start it through its unit."
+            );
+        }
+
+        var hasOwnFile = Array.Exists(server.ReadProcessFile("cmdline"), word =>
+            word.StartsWith("--defaults-", StringComparison.Ordinal) || word == "--no-defaults"
+        );
+        if (OptionFolder is null || hasOwnFile)
+        {
+            throw new JoinException(
+                "The server does not read the option files of its package, so Ham4Db cannot add settings. Follow the manual setup."
+            );
+        }
+    }
+
+    /// <returns>Whether anything has changed.</returns>
+    public async Task<bool> WriteAsync(string hostToken)
+    {
+        var isChanged = await SystemSetup.WriteAsync(
+            AgentOptionsReader.DefaultFile,
+            Configuration(hostToken),
+            SystemSetup.ForGroup,
+            "root:ham4db-agent"
+        );
+        isChanged |= await SystemSetup.WriteAsync(
+            $"{Units}/ham4db-agent.service.d/zz-joined.conf",
+            Account(),
+            SystemSetup.ForAll
+        );
+        if (server.IsMySql)
+        {
+            isChanged |= await SystemSetup.WriteAsync(
+                $"{Units}/{RootHelper.Unit}.socket",
+                HelperSocket(),
+                SystemSetup.ForAll
+            );
+            isChanged |= await SystemSetup.WriteAsync(
+                $"{Units}/{RootHelper.Unit}@.service",
+                HelperService(),
+                SystemSetup.ForAll
+            );
+            await SystemSetup.StartAsync($"{RootHelper.Unit}.socket", restarts: false);
+        }
+
+        return isChanged;
+    }
+
+    private string Configuration(string hostToken)
+    {
+        var database = new JsonObject
+        {
+            ["Engine"] = server.Product,
+            ["DataFolder"] = server.DataFolder,
+            ["Port"] = server.Port,
+        };
+        if (server.IsMySql)
+        {
+            database["Socket"] = server.Socket;
+            database["StartCommand"] = $"{Program}, server, start";
+            database["StopCommand"] = $"{Program}, server, stop";
+            database["WorkFolder"] = WorkFolder;
+        }
+        else
+        {
+            database["BinFolder"] = server.BinFolder;
+        }
+
+        if (server.Product == "postgresql")
+        {
+            // The managers replace these names once the host is in a cluster.
+            database["ManagerUser"] = user;
+            database["ReplicationUser"] = user;
+            database["PassFile"] = _files.PassFile;
+        }
+
+        var configuration = new JsonObject
+        {
+            ["NodeName"] = name,
+            ["AdvertisedAddress"] = name,
+            ["ListenAddress"] = name.Contains(':') ? "::" : "0.0.0.0",
+            ["HostFolder"] = AuthorityPin.HostFolder,
+            ["Database"] = database,
+            ["Access"] = new JsonObject
+            {
+                ["CertificateFile"] = _files.Certificate,
+                ["KeyFile"] = _files.Key,
+                ["ClientAuthorityFile"] = _files.Authority,
+                ["ClientNames"] = AuthorityPin.ManagerName,
+            },
+            ["Server"] = new JsonObject
+            {
+                ["Token"] = hostToken,
+                ["AuthorityFile"] = _files.Authority,
+                ["IntervalSeconds"] = HeartbeatSeconds,
+            },
+        };
+        return configuration.ToJsonString(new() { WriteIndented = true }) + "\n";
+    }
+
+    /// <summary>A rebuild renames directories, so its copy must be on the data's mount.</summary>
+    public string WorkFolder =>
+        DurableFile.ShareMount("/var/lib", server.DataFolder)
+            ? new AgentOptions().StateFolder
+            : server.DataFolder.TrimEnd('/') + ".ham4db";
+
+    // Debian's PostgreSQL reads its packaged key through the group ssl-cert, and openGauss finds its libraries through variables.
+    private string Account()
+    {
+        var groups = File.ReadLines($"/proc/{server.Pid}/status")
+            .First(line => line.StartsWith("Groups:", StringComparison.Ordinal))["Groups:".Length..]
+            .Trim();
+        var variables = server
+            .ReadProcessFile("environ")
+            .Where(variable =>
+                server.Product == "opengauss"
+                && OpenGaussVariables.Contains(variable.Split('=')[0])
+                && !variable.Any(letter => letter is '"' or '\\' or '%' or '\n')
+            )
+            .Select(variable => $"Environment=\"{variable}\"\n");
+        var supplementary = groups.Length > 0 ? $"SupplementaryGroups={groups}\n" : "";
+        return $"# Written by 'ham4db-agent join'.\n[Service]\nUser={user}\nGroup={group}\n{supplementary}{string.Concat(variables)}";
+    }
+
+    private string HelperSocket() =>
+        $"""
+            # Written by 'ham4db-agent join'.
+            [Unit]
+            Description=Ham4Db agent's helper for {server.Unit}
+
+            [Socket]
+            ListenStream={RootHelper.SocketPath}
+            SocketUser={user}
+            SocketMode=0600
+            Accept=yes
+
+            [Install]
+            WantedBy=sockets.target
+
+            """;
+
+    private string HelperService() =>
+        $"""
+            # Written by 'ham4db-agent join'.
+            [Unit]
+            Description=Ham4Db agent's helper for {server.Unit}
+            CollectMode=inactive-or-failed
+
+            [Service]
+            ExecStart={Program} helper {name} {server.Unit} {server.Socket} {OptionFolder}/zz-ham4db.cnf
+            StandardInput=socket
+            StandardError=journal
+
+            """;
+}

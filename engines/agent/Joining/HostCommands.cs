@@ -1,0 +1,74 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.OpenGaussAgent.Access;
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using MySqlConnector;
+
+namespace Ham4Db.OpenGaussAgent.Joining;
+
+/// <summary>The agent's commands for joined hosts.</summary>
+internal static class HostCommands
+{
+    /// <returns>The exit code; null if the arguments name none of these commands.</returns>
+    public static async Task<int?> TryRunAsync(string[] arguments)
+    {
+        try
+        {
+            return arguments switch
+            {
+                ["join", .. var rest] => await JoinCommand.RunAsync(rest),
+                ["renew"] => await RenewAsync(),
+                ["server", "start"] => await RootHelper.ControlAsync(SetupStep.SetupStart),
+                ["server", "stop"] => await RootHelper.ControlAsync(SetupStep.SetupStop),
+                ["helper", var name, var unit, var socket, var optionFile] => await RootHelper.ServeAsync(
+                    new(name, unit, socket, optionFile)
+                ),
+                _ => null,
+            };
+        }
+        catch (Exception exception)
+            when (exception
+                    is JoinException
+                        or ActionFailedException
+                        or ConfigurationException
+                        or IOException
+                        or UnauthorizedAccessException
+            )
+        {
+            await Console.Error.WriteLineAsync(exception.Message);
+            return 1;
+        }
+    }
+
+    private static async Task<int> RenewAsync()
+    {
+        var options = AgentOptionsReader.Read(AgentOptionsReader.DefaultFile);
+        if (options.HostFolder.Length == 0)
+        {
+            throw new JoinException("This host has not joined, so Ham4Db does not issue its certificate.");
+        }
+
+        using var sync = new HostSync(options);
+        await sync.RunAsync(renews: true, CancellationToken.None);
+        Console.WriteLine("The certificate is renewed. The server loads it within ten seconds.");
+        return 0;
+    }
+}

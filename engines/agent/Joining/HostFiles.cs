@@ -1,0 +1,93 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.OpenGaussAgent.Access;
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using MySqlConnector;
+
+namespace Ham4Db.OpenGaussAgent.Joining;
+
+/// <summary>The files of a joined host that its agent replaces. The server reads the certificate from here too.</summary>
+internal sealed class HostFiles(string folder)
+{
+    public string Authority => Path.Combine(folder, "ca.pem");
+
+    public string Certificate => Path.Combine(folder, "host.pem");
+
+    public string Key => Path.Combine(folder, "host.key");
+
+    /// <summary>What the managers have sent. It overrides agent.json.</summary>
+    public string Settings => Path.Combine(folder, "settings.json");
+
+    public string PassFile => Path.Combine(folder, "pgpass");
+
+    /// <summary>It exists while the server has not loaded the present certificate.</summary>
+    public string ReloadMark => Path.Combine(folder, "reload");
+
+    /// <summary>It is written after an empty PostgreSQL server was stopped for its copy.</summary>
+    public string EmptyMark => Path.Combine(folder, "empty");
+
+    /// <summary>The content of <see cref="Settings"/> for a manager's answer.</summary>
+    public string SettingsFor(JsonNode answer, Engine engine)
+    {
+        var database = new JsonObject();
+        foreach (var login in answer["logins"]?.AsArray() ?? [])
+        {
+            switch ($"{login!["use"]}", engine)
+            {
+                case ("agent", Engine.Mysql):
+                    database["ManagerUser"] = $"{login["user"]}";
+                    database["Password"] = $"{login["password"]}";
+                    break;
+                case ("agent", Engine.Postgresql):
+                    database["ManagerUser"] = $"{login["user"]}";
+                    break;
+                case ("replica", Engine.Postgresql):
+                    database["ReplicationUser"] = $"{login["user"]}";
+                    database["SourceAuthorityFile"] = (bool?)answer["usesTls"] == true ? Authority : "";
+                    break;
+            }
+        }
+
+        var settings = new JsonObject
+        {
+            ["Server"] = new JsonObject { ["Addresses"] = string.Join(',', JoinClient.TextsOf(answer["managers"])) },
+        };
+        if (database.Count > 0)
+        {
+            settings["Database"] = database;
+        }
+
+        return settings.ToJsonString();
+    }
+
+    public static string PassFileFor(JsonNode answer) =>
+        string.Concat(
+            (answer["logins"]?.AsArray() ?? []).Select(login => $"*:*:*:{login!["user"]}:{login["password"]}\n")
+        );
+
+    public static void Update(string path, string text)
+    {
+        if (!File.Exists(path) || File.ReadAllText(path) != text)
+        {
+            DurableFile.Write(path, Encoding.UTF8.GetBytes(text), DurableFile.Private);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.OpenGaussAgent.Access;
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using MySqlConnector;
+
+namespace Ham4Db.OpenGaussAgent.Joining;
+
+/// <summary>The key and the token that a host makes for itself. The key never leaves it.</summary>
+internal sealed record HostIdentity(string Name, string KeyPem, string Token)
+{
+    private static readonly HostFiles Files = new(AuthorityPin.HostFolder);
+
+    /// <summary>A host that repeats the command keeps its identity, unless the managers have revoked it.</summary>
+    public static async Task<HostIdentity> ReadOrCreateAsync(string name, string? earlierToken, JoinClient manager)
+    {
+        if (
+            earlierToken is not null
+            && await SystemSetup.ReadAsync(Files.Key) is { } earlierKey
+            && await IsAcceptedAsync(earlierToken, manager)
+        )
+        {
+            return new(name, earlierKey, earlierToken);
+        }
+
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        return new(
+            name,
+            key.ExportPkcs8PrivateKeyPem() + "\n",
+            $"{name}/{RandomNumberGenerator.GetHexString(64, lowercase: true)}"
+        );
+    }
+
+    public JsonObject ToRequest(string joinToken, LocalServer server)
+    {
+        using var key = ECDsa.Create();
+        key.ImportFromPem(KeyPem);
+        return new()
+        {
+            ["token"] = joinToken,
+            ["name"] = Name,
+            ["engine"] = server.Product,
+            ["port"] = server.Port,
+            ["publicKey"] = Convert.ToBase64String(key.ExportSubjectPublicKeyInfo()),
+            ["hostToken"] = Token,
+        };
+    }
+
+    /// <returns>Whether the identity is new.</returns>
+    public async Task<bool> SaveAsync(string authority, JsonNode answer, string[] account)
+    {
+        var owner = $"{account[0]}:{account[1]}";
+        await SystemSetup.RunAsync(
+            "install",
+            "-d",
+            "-m",
+            "0700",
+            "-o",
+            account[0],
+            "-g",
+            account[1],
+            AuthorityPin.HostFolder
+        );
+        await SystemSetup.WriteAsync(Files.Authority, authority, SystemSetup.Private, owner);
+        await SystemSetup.WriteAsync(Files.Certificate, $"{answer["certificate"]}", SystemSetup.Private, owner);
+        var isNew = await SystemSetup.WriteAsync(Files.Key, KeyPem, SystemSetup.Private, owner);
+        if (isNew || !File.Exists(Files.Settings))
+        {
+            await SystemSetup.WriteAsync(
+                Files.Settings,
+                Files.SettingsFor(answer, Engine.Unspecified),
+                SystemSetup.Private,
+                owner
+            );
+        }
+
+        await SystemSetup.WriteAsync(Files.ReloadMark, "", SystemSetup.Private, owner);
+        return isNew;
+    }
+
+    public override string ToString() => Name;
+
+    private static async Task<bool> IsAcceptedAsync(string token, JoinClient manager)
+    {
+        try
+        {
+            using var client = new JoinClient(manager.Manager, manager.Authority, token);
+            await client.SendAsync("me", body: null, CancellationToken.None);
+            return true;
+        }
+        catch (JoinException exception) when (!exception.IsUnreachable)
+        {
+            return false;
+        }
+    }
+}

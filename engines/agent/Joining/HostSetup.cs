@@ -1,0 +1,107 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.OpenGaussAgent.Access;
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using MySqlConnector;
+
+namespace Ham4Db.OpenGaussAgent.Joining;
+
+/// <summary>Takes the steps of the setup that a manager requests of a joined host.</summary>
+internal sealed class HostSetup(AgentOptions options, HostSync sync, PortTest ports, IServerSetup? server = null)
+    : IDisposable
+{
+    private readonly SemaphoreSlim _turn = new(1);
+
+    public bool IsBusy => _turn.CurrentCount == 0;
+
+    /// <returns>The answer, which names the problem if the step has failed.</returns>
+    public async Task<SetupAnswer> RunAsync(SetupRequest request, CancellationToken cancellationToken)
+    {
+        switch (request.Step)
+        {
+            case SetupStep.SetupListen:
+                ports.Listen(options.Database.Port);
+                return new();
+            case SetupStep.SetupConnect:
+                return new() { Problems = { await ports.TestAsync(request.Targets, cancellationToken) } };
+            case SetupStep.SetupUpdateAgent:
+                return await UpdateAsync(cancellationToken);
+            case SetupStep.SetupStart or SetupStep.SetupStop:
+                return new() { Problems = { "Servers are started and stopped with Act, which checks the epoch." } };
+            case SetupStep.SetupDropAccounts
+                when options.Database.ManagerUser == request.Agent?.User
+                    || options.Database.ManagerUser == request.Manager?.User:
+                return new() { Problems = { "These accounts are in use, so the request is late." } };
+            default:
+                return await RunOnServerAsync(request, cancellationToken);
+        }
+    }
+
+    public async Task<SetupAnswer> RunOnServerAsync(SetupRequest request, CancellationToken cancellationToken)
+    {
+        if (server is null)
+        {
+            return new()
+            {
+                Problems =
+                {
+                    request.Step == SetupStep.SetupReloadCertificate ? [] : ["openGauss cannot be set up by command."],
+                },
+            };
+        }
+
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            SetupNames.Check(request);
+
+            // The server may be about to listen there itself.
+            ports.Close();
+
+            // A caller that goes away must not leave a restart halfway.
+            return await server.RunAsync(request, CancellationToken.None);
+        }
+        catch (Exception exception)
+            when (exception is ActionFailedException or IOException or UnauthorizedAccessException)
+        {
+            return new() { Problems = { exception.Message } };
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    private async Task<SetupAnswer> UpdateAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await sync.RunAsync(renews: false, cancellationToken);
+            return new() { IsCurrent = sync.IsCurrent };
+        }
+        catch (Exception exception) when (exception is JoinException or IOException or UnauthorizedAccessException)
+        {
+            return new() { Problems = { exception.Message } };
+        }
+    }
+}

@@ -1,0 +1,212 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.OpenGaussAgent.Access;
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using MySqlConnector;
+
+namespace Ham4Db.OpenGaussAgent.Joining;
+
+/// <summary><c>ham4db-agent join</c>: gets this host its certificate, and starts the agent beside its server.</summary>
+internal static class JoinCommand
+{
+    public const string Usage =
+        "ham4db-agent join MANAGER --token TOKEN [--address NAME] [--port DATABASE-PORT] [--replace]";
+
+    private const string Sample = "/usr/share/ham4db-agent/agent.json";
+    private const string Unit = "ham4db-agent.service";
+    private const int AgentPort = 15000;
+
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
+
+    /// <returns>The exit code.</returns>
+    /// <exception cref="JoinException">The host has not joined.</exception>
+    public static async Task<int> RunAsync(string[] arguments)
+    {
+        var given = ParseOptions([.. arguments.Skip(1)]);
+        var token = given?.GetValueOrDefault("--token") ?? Environment.GetEnvironmentVariable(JoinClient.TokenVariable);
+        if (arguments is not [[not '-', ..] manager, ..] || given is null || token is null)
+        {
+            await Console.Error.WriteLineAsync($"usage: {Usage}");
+            return 2;
+        }
+
+        SystemSetup.EnsureRootAndSystemd("ham4db-agent join");
+        var earlier = await ReadConfigurationAsync();
+        var name = (
+            given.GetValueOrDefault("--address") ?? earlier?["AdvertisedAddress"]?.ToString() ?? Dns.GetHostName()
+        ).ToLowerInvariant();
+        var server = Choose(await LocalServer.FindAllAsync(), given.GetValueOrDefault("--port"));
+        var account = await server.ReadAccountAsync();
+        var installation = new AgentInstallation(server, name, account[0], account[1]);
+        installation.Check();
+        var (client, managers) = await JoinClient.OpenAsync(manager, token.Trim(), CancellationToken.None);
+        using (client)
+        {
+            await EnsureReachableAsync(managers, client.Authority);
+            var files = new HostFiles(AuthorityPin.HostFolder);
+            var isRepeated =
+                earlier?["HostFolder"] is not null
+                && $"{earlier["AdvertisedAddress"]}" == name
+                && await SystemSetup.ReadAsync(files.Authority) == client.Authority;
+            if (earlier is not null && !isRepeated && !given.ContainsKey("--replace"))
+            {
+                throw new JoinException(
+                    $"{AgentOptionsReader.DefaultFile} configures this agent for another name or other managers. Use --replace to overwrite it."
+                );
+            }
+
+            var identity = await HostIdentity.ReadOrCreateAsync(
+                name,
+                isRepeated ? $"{earlier!["Server"]?["Token"]}" : null,
+                client
+            );
+            var answer = await client.SendAsync(
+                "join/host",
+                identity.ToRequest(token.Trim(), server),
+                CancellationToken.None
+            );
+            var isChanged = await identity.SaveAsync(client.Authority, answer, account);
+            if (server.IsMySql)
+            {
+                await SystemSetup.RunAsync(
+                    "install",
+                    "-d",
+                    "-m",
+                    "0700",
+                    "-o",
+                    account[0],
+                    "-g",
+                    account[1],
+                    installation.WorkFolder
+                );
+            }
+
+            isChanged |= await installation.WriteAsync(identity.Token);
+            await SystemSetup.StartAsync(Unit, restarts: isChanged);
+            await AwaitAgentAsync();
+            Console.WriteLine(
+                isChanged ? $"{name} has joined with {server}." : $"{name} has already joined with {server}."
+            );
+        }
+
+        return 0;
+    }
+
+    private static Dictionary<string, string>? ParseOptions(List<string> words)
+    {
+        Dictionary<string, string> given = words.Remove("--replace") ? new() { ["--replace"] = "" } : [];
+        foreach (var pair in words.Chunk(2))
+        {
+            if (
+                pair is not [("--token" or "--address" or "--port") and var option, var value]
+                || !given.TryAdd(option, value)
+            )
+            {
+                return null;
+            }
+        }
+
+        return given;
+    }
+
+    /// <returns>Null if there is none but the package's sample.</returns>
+    private static async Task<JsonObject?> ReadConfigurationAsync()
+    {
+        var text = await SystemSetup.ReadAsync(AgentOptionsReader.DefaultFile);
+        if (text is null || text == await SystemSetup.ReadAsync(Sample))
+        {
+            return null;
+        }
+
+        try
+        {
+            return JsonNode.Parse(
+                    text,
+                    documentOptions: new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true }
+                ) as JsonObject
+                ?? [];
+        }
+        catch (JsonException)
+        {
+            return [];
+        }
+    }
+
+    private static LocalServer Choose(List<LocalServer> servers, string? port)
+    {
+        var listed = string.Concat(servers.Select(server => $"\n  {server}"));
+        if (port is null && servers.Count > 1 && !Console.IsInputRedirected)
+        {
+            Console.Write($"This host runs several servers:{listed}\nPort of the server to manage: ");
+            port = Console.ReadLine()?.Trim();
+        }
+
+        return servers.FindAll(server => port is null || $"{server.Port}" == port) switch
+        {
+            [var only] => only,
+            _ when servers.Count == 0 => throw new JoinException(
+                "No MariaDB, MySQL, PostgreSQL or openGauss server runs on this host. Install and start it first."
+            ),
+            _ => throw new JoinException($"Choose one of this host's servers with --port:{listed}"),
+        };
+    }
+
+    // The agent calls managers by the names that they advertise, whatever address was typed.
+    private static async Task EnsureReachableAsync(List<string> managers, string authority)
+    {
+        var failure = new JoinException("The manager has not finished starting. Try again.");
+        foreach (var manager in managers)
+        {
+            try
+            {
+                using var client = new JoinClient(new(manager), authority);
+                await client.SendAsync("join", body: null, CancellationToken.None);
+                return;
+            }
+            catch (JoinException exception)
+            {
+                failure = new($"Agents reach the manager at {manager}. {exception.Message}", isUnreachable: true);
+            }
+        }
+
+        throw failure;
+    }
+
+    private static async Task AwaitAgentAsync()
+    {
+        using var limit = new CancellationTokenSource(StartTimeout, TimeProvider.System);
+        while (!limit.IsCancellationRequested)
+        {
+            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            try
+            {
+                await socket.ConnectAsync(IPAddress.Loopback, AgentPort);
+                return;
+            }
+            catch (SocketException)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
+            }
+        }
+
+        throw new JoinException($"The host has joined, but its agent has not started. See 'journalctl -u {Unit}'.");
+    }
+}

@@ -1,0 +1,141 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.OpenGaussAgent.Access;
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using MySqlConnector;
+
+namespace Ham4Db.OpenGaussAgent.Joining;
+
+/// <summary>A database server that runs on this host.</summary>
+/// <param name="Product">mariadb, mysql, postgresql or opengauss.</param>
+/// <param name="Pid">Its first process.</param>
+/// <param name="Port">Its TCP port.</param>
+/// <param name="DataFolder">Its data directory.</param>
+internal sealed record LocalServer(string Product, int Pid, int Port, string DataFolder)
+{
+    private static readonly string[] ServerNames = ["mariadbd", "mysqld", "postgres", "postmaster", "gaussdb"];
+
+    /// <summary>The Unix socket of MySQL or MariaDB.</summary>
+    public string Socket { get; init; } = "";
+
+    public bool IsMySql => Product is "mariadb" or "mysql";
+
+    public string BinFolder => Path.GetDirectoryName(LinkOf($"/proc/{Pid}/exe")) ?? "";
+
+    /// <summary>The systemd service whose process it is; empty for none.</summary>
+    public string Unit =>
+        File.ReadLines($"/proc/{Pid}/cgroup")
+            .SelectMany(line => line.Split('/'))
+            .LastOrDefault(part => part.EndsWith(".service", StringComparison.Ordinal))
+        ?? "";
+
+    /// <summary>Finds the servers by their processes, which work in their data directories.</summary>
+    public static async Task<List<LocalServer>> FindAllAsync()
+    {
+        List<LocalServer> found = [];
+        foreach (
+            var pid in Directory
+                .EnumerateDirectories("/proc")
+                .Select(Path.GetFileName)
+                .Where(name => name!.All(char.IsAsciiDigit))
+        )
+        {
+            // A server in a container is not this host's.
+            var name = TryRead($"/proc/{pid}/comm").Trim();
+            if (
+                ServerNames.Contains(name)
+                && LinkOf($"/proc/{pid}/ns/pid") == LinkOf("/proc/self/ns/pid")
+                && await DescribeAsync(int.Parse(pid!, CultureInfo.InvariantCulture), name) is { } server
+            )
+            {
+                found.Add(server);
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>The user and the group of its process.</summary>
+    public async Task<string[]> ReadAccountAsync()
+    {
+        var user = File.ReadLines($"/proc/{Pid}/status")
+            .First(line => line.StartsWith("Uid:", StringComparison.Ordinal))
+            .Split('\t')[1];
+        return [await SystemSetup.RunAsync("id", "-un", user), await SystemSetup.RunAsync("id", "-gn", user)];
+    }
+
+    public string[] ReadProcessFile(string name) =>
+        TryRead($"/proc/{Pid}/{name}").Split('\0', StringSplitOptions.RemoveEmptyEntries);
+
+    public override string ToString() => $"{Product} on port {Port} in {DataFolder}";
+
+    private static async Task<LocalServer?> DescribeAsync(int pid, string name)
+    {
+        var folder = LinkOf($"/proc/{pid}/cwd");
+        if (name is not ("mariadbd" or "mysqld"))
+        {
+            var postmaster = Postmaster.Read(folder);
+            return postmaster is { Port: { } port } && postmaster.Process.Pid == pid
+                ? new(name == "gaussdb" ? "opengauss" : "postgresql", pid, port, folder)
+                : null;
+        }
+
+        var socket = FindSocket(pid)
+            ?? throw new JoinException(
+                $"The server with process {pid} has no Unix socket yet. Try again when it has started."
+            );
+        var variables = await new MySqlHost("", "the server", socket, "").ReadVariablesAsync();
+        var product = variables["version"].Contains("MariaDB", StringComparison.Ordinal) ? "mariadb" : "mysql";
+        return new(product, pid, int.Parse(variables["port"], CultureInfo.InvariantCulture), folder)
+        {
+            Socket = socket,
+        };
+    }
+
+    // The last two columns of /proc/net/unix are a socket's inode and its path.
+    private static string? FindSocket(int pid)
+    {
+        var open = Directory.EnumerateFileSystemEntries($"/proc/{pid}/fd").Select(LinkOf).ToHashSet();
+        return File.ReadLines($"/proc/{pid}/net/unix")
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Where(columns =>
+                columns is [.., var inode, ['/', ..] path]
+                && open.Contains($"socket:[{inode}]")
+                && !path.Contains("mysqlx", StringComparison.Ordinal)
+            )
+            .Select(columns => columns[^1])
+            .FirstOrDefault();
+    }
+
+    private static string LinkOf(string path) => new FileInfo(path).LinkTarget ?? "";
+
+    private static string TryRead(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+}

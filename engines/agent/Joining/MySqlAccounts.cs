@@ -1,0 +1,85 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.OpenGaussAgent.Access;
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using MySqlConnector;
+
+namespace Ham4Db.OpenGaussAgent.Joining;
+
+/// <summary>The statements for Ham4Db's accounts on MySQL and MariaDB. Each can be repeated.</summary>
+internal static class MySqlAccounts
+{
+    private const string MariaDbManager =
+        "BINLOG MONITOR, REPLICA MONITOR, PROCESS, REPLICATION MASTER ADMIN, REPLICATION SLAVE ADMIN, RELOAD, READ_ONLY ADMIN, CONNECTION ADMIN, BINLOG ADMIN, BINLOG REPLAY, EVENT, SET USER";
+    private const string MySqlManager =
+        "REPLICATION CLIENT, REPLICATION SLAVE, PROCESS, REPLICATION_SLAVE_ADMIN, RELOAD, SYSTEM_VARIABLES_ADMIN, CONNECTION_ADMIN, BINLOG_ADMIN, BACKUP_ADMIN, CLONE_ADMIN, SYSTEM_USER, EVENT";
+    private const string MariaDbAgent =
+        "RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR, REPLICA MONITOR, READ_ONLY ADMIN, REPLICATION SLAVE ADMIN";
+    private const string MySqlAgent =
+        "RELOAD, REPLICATION CLIENT, BACKUP_ADMIN, SYSTEM_VARIABLES_ADMIN, REPLICATION_SLAVE_ADMIN";
+
+    /// <summary>The replication account is last, because managers take it as the sign that all have arrived.</summary>
+    public static IEnumerable<string> Add(SetupRequest request, bool isMariaDb, Version version)
+    {
+        var tls = request.RequiresTls ? " REQUIRE SSL" : "";
+        var manager = $"'{request.Manager.User}'@'%'";
+        var replica = $"'{request.Replica.User}'@'%'";
+        var definer = version >= new Version(8, 2) ? "SET_ANY_DEFINER" : "SET_USER_ID";
+        return
+        [
+            .. Create(manager, request.Manager, tls),
+            $"GRANT {(isMariaDb ? MariaDbManager : $"{MySqlManager}, {definer}")} ON *.* TO {manager}",
+            $"GRANT SELECT ON mysql.* TO {manager}",
+            $"GRANT SELECT ON performance_schema.* TO {manager}",
+            .. AddAgent(request, isMariaDb),
+            .. Create(replica, request.Replica, tls),
+            $"GRANT REPLICATION SLAVE ON *.* TO {replica}",
+        ];
+    }
+
+    public static IEnumerable<string> AddAgent(SetupRequest request, bool isMariaDb) =>
+        [
+            .. Create(AgentOf(request, isMariaDb), request.Agent, ""),
+            $"GRANT {(isMariaDb ? MariaDbAgent : MySqlAgent)} ON *.* TO {AgentOf(request, isMariaDb)}",
+        ];
+
+    public static IEnumerable<string> Drop(SetupRequest request, bool isMariaDb) =>
+        [
+            $"DROP USER IF EXISTS '{request.Manager.User}'@'%', {AgentOf(request, isMariaDb)}, '{request.Replica.User}'@'%'",
+        ];
+
+    public static IEnumerable<string> AddDatabase(SetupRequest request) =>
+        [
+            $"CREATE DATABASE IF NOT EXISTS `{request.Database}`",
+            $"CREATE USER IF NOT EXISTS '{request.Owner.User}'@'%' IDENTIFIED BY '{request.Owner.Password}'",
+            $"GRANT ALL ON `{request.Database.Replace("_", @"\_", StringComparison.Ordinal)}`.* TO '{request.Owner.User}'@'%'",
+        ];
+
+    // MySQL's clone plugin logs in to the donor with the agent's account.
+    private static string AgentOf(SetupRequest request, bool isMariaDb) =>
+        $"'{request.Agent.User}'@'{(isMariaDb ? "localhost" : "%")}'";
+
+    private static string[] Create(string account, Login login, string tls) =>
+        [
+            $"CREATE USER IF NOT EXISTS {account} IDENTIFIED BY '{login.Password}'{tls}",
+            $"ALTER USER {account} IDENTIFIED BY '{login.Password}'{tls}",
+        ];
+}

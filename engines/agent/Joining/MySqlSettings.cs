@@ -1,0 +1,157 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.OpenGaussAgent.Access;
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using MySqlConnector;
+
+namespace Ham4Db.OpenGaussAgent.Joining;
+
+/// <summary>A setting that a protected server needs.</summary>
+/// <param name="Name">The option, which is also the name of the variable.</param>
+/// <param name="Value">Its value.</param>
+/// <param name="Use">How it takes effect.</param>
+internal sealed record MySqlSetting(string Name, string Value, SettingUse Use);
+
+internal enum SettingUse
+{
+    /// <summary>It can be set while the server runs.</summary>
+    Online,
+
+    /// <summary>It needs a restart.</summary>
+    Restart,
+
+    /// <summary>It matters only at the next start. While the server runs, the managers decide it.</summary>
+    AtStart,
+}
+
+/// <summary>The settings of a protected MySQL or MariaDB server. docs/mysql.md gives the reason for each.</summary>
+internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, string> running, bool installs)
+{
+    // MySQL has no infinite timeout. This is its highest, 49 days.
+    private const string Forever = "4294967295";
+
+    public bool IsMariaDb => running["version"].Contains("MariaDB", StringComparison.Ordinal);
+
+    /// <summary>The settings that the running server lacks.</summary>
+    public IEnumerable<MySqlSetting> Missing =>
+        All.Where(setting => setting.Use != SettingUse.AtStart && !IsInEffect(setting));
+
+    private bool HasOldPlugins =>
+        IsMariaDb
+        || running.ContainsKey("rpl_semi_sync_master_enabled")
+        || running.ContainsKey("rpl_semi_sync_slave_enabled");
+
+    private IEnumerable<MySqlSetting> All =>
+        Common.Concat(IsMariaDb ? MariaDb : MySql).Concat(installs ? Identity : []);
+
+    private IEnumerable<MySqlSetting> Common =>
+        [
+            new("log_bin", "ON", SettingUse.Restart),
+            new("sync_binlog", "1", SettingUse.Online),
+            new("innodb_flush_log_at_trx_commit", "1", SettingUse.Online),
+            new($"rpl_semi_sync_{(HasOldPlugins ? "master" : "source")}_wait_point", "AFTER_SYNC", SettingUse.Online),
+            new($"rpl_semi_sync_{(HasOldPlugins ? "master" : "source")}_timeout", Forever, SettingUse.Online),
+            new(
+                $"rpl_semi_sync_{(HasOldPlugins ? "master_wait_no_slave" : "source_wait_no_replica")}",
+                "ON",
+                SettingUse.Online
+            ),
+            new($"rpl_semi_sync_{(HasOldPlugins ? "slave" : "replica")}_enabled", "ON", SettingUse.AtStart),
+        ];
+
+    private static IEnumerable<MySqlSetting> MariaDb =>
+        [
+            new("read_only", "ON", SettingUse.AtStart),
+            new("log_slave_updates", "ON", SettingUse.Restart),
+            new("gtid_strict_mode", "ON", SettingUse.Online),
+            new("slave_net_timeout", "4", SettingUse.AtStart),
+            new("rpl_semi_sync_slave_kill_conn_timeout", "1", SettingUse.Online),
+            new("rpl_semi_sync_master_enabled", "OFF", SettingUse.AtStart),
+            new("init_rpl_role", "MASTER", SettingUse.AtStart),
+        ];
+
+    private static IEnumerable<MySqlSetting> MySql =>
+        [
+            new("super_read_only", "ON", SettingUse.AtStart),
+            new("log_replica_updates", "ON", SettingUse.Restart),
+            new("enforce_gtid_consistency", "ON", SettingUse.Restart),
+            new("gtid_mode", "ON", SettingUse.Restart),
+            new("relay_log_recovery", "ON", SettingUse.Restart),
+            new("replica_preserve_commit_order", "ON", SettingUse.Restart),
+            new("replica_net_timeout", "4", SettingUse.AtStart),
+        ];
+
+    // An existing cluster keeps these, because its replicas and applications rely on them.
+    private IEnumerable<MySqlSetting> Identity =>
+        [
+            new(
+                "server_id",
+                $"{(BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(host.Name))) % 2_000_000_000) + 2}",
+                SettingUse.Restart
+            ),
+            new("report_host", host.Name, SettingUse.Restart),
+            new("report_port", running["port"], SettingUse.Restart),
+            new("bind_address", "*", SettingUse.Restart),
+            new("binlog_format", "ROW", SettingUse.Restart),
+            new("ssl_ca", Files.Authority, SettingUse.Restart),
+            new("ssl_cert", Files.Certificate, SettingUse.Restart),
+            new("ssl_key", Files.Key, SettingUse.Restart),
+        ];
+
+    private static HostFiles Files => new(AuthorityPin.HostFolder);
+
+    /// <summary>Whether the running server has the plugin that copies MySQL.</summary>
+    public bool CanCopy => IsMariaDb || running.ContainsKey("clone_valid_donor_list");
+
+    public string ToOptionFile()
+    {
+        string[] plugins =
+            IsMariaDb ? []
+            : HasOldPlugins ? ["semisync_master", "semisync_slave", "mysql_clone"]
+            : ["semisync_source", "semisync_replica", "mysql_clone"];
+        IEnumerable<string> lines =
+        [
+            "# Written by Ham4Db, which replaces this file. Put your own settings in another one.",
+            "[mysqld]",
+            .. plugins.Select(plugin => $"plugin_load_add = {plugin}.so"),
+            .. All.Select(setting =>
+                $"{setting.Name} = {(setting.Name == "log_bin" ? BinaryLogName() : setting.Value)}"
+            ),
+            "",
+        ];
+        return string.Join('\n', lines);
+    }
+
+    public bool CanSetOnline(MySqlSetting setting) =>
+        setting.Use == SettingUse.Online && running.ContainsKey(setting.Name);
+
+    // Another name would hide the logs that replicas still read.
+    private string BinaryLogName()
+    {
+        var path = running.GetValueOrDefault("log_bin_basename", "");
+        var isInDataFolder = Path.GetDirectoryName(path) == running["datadir"].TrimEnd('/');
+        var name = isInDataFolder ? Path.GetFileName(path) : path;
+        return name.Length > 0 && !name.Any(char.IsControl) ? name : "binlog";
+    }
+
+    private bool IsInEffect(MySqlSetting setting) =>
+        string.Equals(running.GetValueOrDefault(setting.Name), setting.Value, StringComparison.OrdinalIgnoreCase);
+}

@@ -1,0 +1,212 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.OpenGaussAgent.Access;
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.OpenGaussAgent.Protocol;
+using MySqlConnector;
+
+namespace Ham4Db.OpenGaussAgent.Joining;
+
+/// <summary>The steps of the setup on MySQL and MariaDB. They run as root, in <see cref="RootHelper"/>.</summary>
+internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
+{
+    private const string CountData = """
+        SELECT (SELECT COUNT(*) FROM information_schema.SCHEMATA
+                WHERE SCHEMA_NAME NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', 'test'))
+             + (SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'test')
+        """;
+
+    public async Task<SetupAnswer> RunAsync(SetupRequest request, CancellationToken cancellationToken)
+    {
+        if (request.Step is SetupStep.SetupStart or SetupStep.SetupStop)
+        {
+            await SystemSetup.RunAsync("systemctl", request.Step == SetupStep.SetupStart ? "start" : "stop", host.Unit);
+            return new();
+        }
+
+        var running = await host.ReadVariablesAsync();
+        var settings = new MySqlSettings(host, running, request.Installs);
+        var version = Version.Parse(running["version"].Split('-')[0]);
+        switch (request.Step)
+        {
+            case SetupStep.SetupSurvey:
+                return await SurveyAsync(request, running, settings, version);
+            case SetupStep.SetupConfigure:
+                await ConfigureAsync(request.Installs, request.Restarts, settings);
+                break;
+            case SetupStep.SetupAwaitCopy:
+                await AwaitCopyAsync(request, running, settings);
+                break;
+            case SetupStep.SetupAddAccounts:
+                await WriteAsync(running, MySqlAccounts.Add(request, settings.IsMariaDb, version));
+                break;
+            case SetupStep.SetupDropAccounts:
+                await WriteAsync(running, MySqlAccounts.Drop(request, settings.IsMariaDb));
+                break;
+            case SetupStep.SetupAddDatabase:
+                await WriteAsync(running, MySqlAccounts.AddDatabase(request));
+                break;
+            case SetupStep.SetupReloadCertificate
+                when running.GetValueOrDefault("ssl_cert") == new HostFiles(AuthorityPin.HostFolder).Certificate:
+                await host.QueryAsync(settings.IsMariaDb ? "FLUSH LOCAL SSL" : "ALTER INSTANCE RELOAD TLS");
+                break;
+        }
+
+        return new();
+    }
+
+    // Earlier MariaDB releases truncate their binary log after a crash.
+    private static bool IsSupported(Version version, bool isMariaDb) =>
+        !isMariaDb
+            ? version >= new Version(8, 0, 26)
+            : (version.Major, version.Minor) switch
+            {
+                (10, 6) => version.Build >= 19,
+                (10, 11) => version.Build >= 9,
+                _ => version >= new Version(11, 4, 3),
+            };
+
+    private async Task<SetupAnswer> SurveyAsync(
+        SetupRequest request,
+        Dictionary<string, string> running,
+        MySqlSettings settings,
+        Version version
+    )
+    {
+        var missing = settings.Missing.ToList();
+        var answer = new SetupAnswer
+        {
+            Version = version.ToString(2),
+            HoldsData = await HoldsDataAsync(),
+            IsReplica = await IsReplicaAsync(settings.IsMariaDb),
+            IsWritable = running["read_only"] == "OFF",
+            Accounts = { (await host.QueryAsync("SELECT DISTINCT User FROM mysql.user")).Select(row => row[0]) },
+            Changes = { missing.Select(setting => $"{setting.Name}={setting.Value}") },
+            NeedsRestart = !settings.CanCopy || !missing.TrueForAll(settings.CanSetOnline),
+        };
+        if (!File.Exists(host.OptionFile))
+        {
+            answer.Changes.Add("start read-only");
+        }
+
+        if (!IsSupported(version, settings.IsMariaDb))
+        {
+            answer.Problems.Add(
+                $"Version {version} cannot be protected. Upgrade to MySQL 8.0.26, or MariaDB 10.6.19, 10.11.9 or 11.4.3."
+            );
+        }
+
+        if (settings.IsMariaDb && !DatabasePrograms.IsIn("", "mariadb-backup"))
+        {
+            answer.Problems.Add("mariadb-backup is not installed. Install that package, because copies need it.");
+        }
+
+        if (!request.Installs && running.GetValueOrDefault("gtid_mode", "ON") != "ON")
+        {
+            answer.Problems.Add(
+                "gtid_mode is not ON. Enable GTIDs first, because they can reject statements that an application uses."
+            );
+        }
+
+        return answer;
+    }
+
+    private async Task<bool> HoldsDataAsync() => await host.QueryAsync(CountData) is not [["0"]];
+
+    private async Task<bool> IsReplicaAsync(bool isMariaDb) =>
+        (await host.QueryAsync(isMariaDb ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS")).Count > 0;
+
+    // root overrides read_only, and a write anywhere but on the primary would make that server diverge.
+    private async Task WriteAsync(Dictionary<string, string> running, IEnumerable<string> statements)
+    {
+        if (running["read_only"] != "OFF")
+        {
+            throw new ActionFailedException("The server is read-only, so no account was changed.");
+        }
+
+        await host.QueryAsync(string.Join("; ", statements));
+    }
+
+    private async Task AwaitCopyAsync(SetupRequest request, Dictionary<string, string> running, MySqlSettings settings)
+    {
+        if (await HoldsDataAsync() || await IsReplicaAsync(settings.IsMariaDb))
+        {
+            throw new ActionFailedException("The server holds data or replicates, so it was not changed.");
+        }
+
+        // The agent must log in before the copy brings its account.
+        string[] unlock =
+            running.GetValueOrDefault("super_read_only") == "ON" ? ["SET GLOBAL super_read_only = OFF"] : [];
+        await host.QueryAsync(
+            string.Join(
+                "; ",
+                [.. unlock, "SET SESSION sql_log_bin = 0", .. MySqlAccounts.AddAgent(request, settings.IsMariaDb)]
+            )
+        );
+        await ConfigureAsync(installs: true, restarts: true, settings);
+    }
+
+    private async Task ConfigureAsync(bool installs, bool restarts, MySqlSettings settings)
+    {
+        var before = await SystemSetup.ReadAsync(host.OptionFile);
+        await SystemSetup.WriteAsync(host.OptionFile, settings.ToOptionFile(), SystemSetup.ForAll);
+
+        // That unit would let any client start a fenced server. Most servers do not have it.
+        await SystemSetup.TryAsync(new("systemctl", ["disable", "--now", Path.ChangeExtension(host.Unit, "socket")]));
+        await SystemSetup.RunAsync("systemctl", "enable", "--quiet", host.Unit);
+        var missing = settings.Missing.ToList();
+        foreach (var setting in missing.Where(settings.CanSetOnline))
+        {
+            await host.QueryAsync($"SET GLOBAL {setting.Name} = {setting.Value}");
+        }
+
+        // A request that is repeated or late finds nothing missing, so it restarts nothing.
+        if (!restarts || (settings.CanCopy && missing.TrueForAll(settings.CanSetOnline)))
+        {
+            return;
+        }
+
+        await RestartAsync(before);
+        var overridden = new MySqlSettings(host, await host.ReadVariablesAsync(), installs)
+            .Missing.Select(setting => setting.Name)
+            .ToList();
+        if (overridden.Count > 0)
+        {
+            throw new ActionFailedException(
+                $"The server has restarted without these settings of {host.OptionFile}: {string.Join(", ", overridden)}. Remove what overrides them."
+            );
+        }
+    }
+
+    private async Task RestartAsync(string? formerOptions)
+    {
+        var (code, _) = await SystemSetup.TryAsync(new("systemctl", ["restart", host.Unit]));
+        if (code == 0)
+        {
+            return;
+        }
+
+        await SystemSetup.WriteAsync(host.OptionFile, formerOptions ?? "", SystemSetup.ForAll);
+        await SystemSetup.TryAsync(new("systemctl", ["restart", host.Unit]));
+        throw new ActionFailedException(
+            $"The server did not start with the new settings, so the old ones are back. See 'journalctl -u {host.Unit}'."
+        );
+    }
+}

@@ -1,0 +1,77 @@
+namespace Ham4Db.Functions.Api.V2.Contracts;
+
+/// <summary>What a host needs before it joins.</summary>
+/// <param name="Authority">The certificates of the managers' CA. A join token holds their hash.</param>
+/// <param name="Managers">The URLs of the managers.</param>
+internal sealed record JoinView(string Authority, IReadOnlyList<string> Managers);
+
+/// <summary>A database host that joins.</summary>
+/// <param name="Token">The join token.</param>
+/// <param name="Name">Its name or address.</param>
+/// <param name="Engine">mariadb, mysql, postgresql or opengauss.</param>
+/// <param name="Port">The port of its server.</param>
+/// <param name="PublicKey">Its SubjectPublicKeyInfo, in Base64.</param>
+/// <param name="HostToken">The token with which its agent will call managers; at least 32 characters.</param>
+internal sealed record JoinHostBody(
+    string? Token,
+    string? Name,
+    string? Engine,
+    int? Port,
+    string? PublicKey,
+    string? HostToken
+);
+
+/// <summary>What a host's agent reports about its certificate.</summary>
+/// <param name="CertificateExpiresAt">When it expires; null to request a new one.</param>
+internal sealed record HostReportBody(DateTimeOffset? CertificateExpiresAt = null);
+
+/// <summary>The settings of a host's agent.</summary>
+/// <param name="Certificate">A new certificate; null if the present one stays.</param>
+/// <param name="Managers">The URLs of the managers.</param>
+/// <param name="UsesTls">Replication verifies the source's certificate.</param>
+/// <param name="Logins">The accounts of the host's cluster; empty if it is in none.</param>
+internal sealed record HostSettingsView(
+    string? Certificate,
+    IReadOnlyList<string> Managers,
+    bool UsesTls,
+    IReadOnlyList<HostLogin> Logins
+);
+
+/// <summary>A database account that an agent needs.</summary>
+/// <param name="Use">agent, replica, or spare for one that a rotation is introducing or retiring.</param>
+/// <param name="User">Its name.</param>
+/// <param name="Password">Its password.</param>
+internal sealed record HostLogin(string Use, string User, string Password);
+
+/// <summary>A manager that joins.</summary>
+/// <param name="Token">A join token for managers.</param>
+/// <param name="Name">Its name or address.</param>
+internal sealed record JoinManagerBody(string? Token, string? Name);
+
+/// <summary>What all managers share.</summary>
+/// <param name="AuthorityKey">The CA's key.</param>
+/// <param name="Secret">The key that encrypts stored passwords.</param>
+/// <param name="Storage">The address of the store.</param>
+internal sealed record ManagerSecretsView(string AuthorityKey, string Secret, string Storage);
+
+/// <summary>An HAProxy that joins.</summary>
+/// <param name="Token">The join token.</param>
+/// <param name="Name">Its name or address.</param>
+/// <param name="Cluster">The cluster that it is to serve.</param>
+/// <param name="Port">Where applications reach the primary; null for the next free one from 5000.</param>
+/// <param name="AdminPort">Where managers reach the runtime API.</param>
+/// <param name="Fingerprint">The SHA-256 of its certificate.</param>
+internal sealed record JoinRouterBody(
+    string? Token,
+    string? Name,
+    string? Cluster,
+    int? Port,
+    int? AdminPort,
+    string? Fingerprint
+);
+
+/// <summary>A cluster that a router is to serve.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Port">Where applications reach the primary. The next port leads to the replicas.</param>
+/// <param name="Servers">Its servers, as host:port.</param>
+internal sealed record RoutedClusterView(string Name, int Port, IReadOnlyList<string> Servers);

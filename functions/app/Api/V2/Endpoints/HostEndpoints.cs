@@ -1,0 +1,197 @@
+using Ham4Db.Core.Rebuilding;
+using Ham4Db.Functions.Api.Access;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Api.V2.OpenApi;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Rebuilding;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Setup;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Setup;
+using Ham4Db.Functions.Store;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace Ham4Db.Functions.Api.V2.Endpoints;
+
+/// <summary>The hosts that have joined, the tokens that admit them, and the settings that their agents fetch.</summary>
+internal sealed class HostEndpoints(
+    Enrollment enrollment,
+    Admission admission,
+    HostJoining joining,
+    RouterJoining routers,
+    Audit audit,
+    Ham4DbOptions options
+) : IEndpointGroup
+{
+    public void Map(RouteGroupBuilder group)
+    {
+        group
+            .MapGet("/hosts", ListAsync)
+            .Named("ListHosts", "The database hosts, managers and routers that have joined.");
+        group
+            .MapDelete("/hosts/{name}", RemoveAsync)
+            .Named(
+                "RemoveHost",
+                "Removes a manager, a router, or a host that is in no cluster.",
+                EndpointDoc.NoContent
+            );
+        group
+            .MapPost("/join-tokens", NewTokenAsync)
+            .Named(
+                "CreateJoinToken",
+                "Makes a token with which hosts can join for two hours.",
+                new() { Body = typeof(JoinTokenBody), IsBodyOptional = true }
+            );
+        group
+            .MapPost("/host-reports", ReportAsync)
+            .Named(
+                "ReportHost",
+                "Gives the agent of a joined host its settings, and renews its certificate.",
+                new() { Body = typeof(HostReportBody) }
+            );
+    }
+
+    private static HostView Show(JoinedHost host, StoredSettings settings) =>
+        new(
+            host.Name,
+            host.IsManager ? "manager" : "database",
+            host.Product,
+            host.IsManager ? new Uri(host.ManagerUrl).Port : host.Port,
+            settings.ClusterOf(host.Name)?.Name ?? "",
+            host.JoinedAt,
+            host.CertificateExpiresAt,
+            host.RemovedAt is not null
+        );
+
+    private static HostView Show(ManagedCluster cluster, JoinedRouter router) =>
+        new(
+            router.Host,
+            "router",
+            "",
+            router.Port,
+            cluster.Name,
+            router.JoinedAt,
+            CertificateExpiresAt: null,
+            IsRemoved: false
+        );
+
+    // PostgreSQL's agent shares the manager's role, because a fence ends the sessions of every other role.
+    private static HostLogin[] LoginsOf(JoinedHost host, ClusterAccounts? accounts) =>
+        accounts is null
+            ? []
+            :
+            [
+                host.Product == "postgresql"
+                    ? new("agent", accounts.Manager, accounts.ManagerPassword)
+                    : new("agent", accounts.Agent, accounts.AgentPassword),
+                new("replica", accounts.Replica.User, accounts.Replica.Password),
+            ];
+
+    private async Task<JsonHttpResult<HostsView>> ListAsync(CancellationToken cancellationToken)
+    {
+        var settings = enrollment.IsEnabled ? await enrollment.ReadAsync(cancellationToken) : StoredSettings.None;
+        var hosts = settings
+            .Hosts.Select(host => Show(host, settings))
+            .Concat(settings.Clusters.SelectMany(cluster => cluster.Routers, Show));
+        return TypedResults.Json(
+            new HostsView(enrollment.IsEnabled, [.. hosts.OrderBy(host => host.Name, StringComparer.Ordinal)]),
+            V2Json.Options
+        );
+    }
+
+    private async Task<IResult> RemoveAsync(
+        string name,
+        bool? router,
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var settings = await enrollment.ReadSharedAsync(cancellationToken);
+        var host = router == true ? null : settings.FindHost(name);
+        if (host is null)
+        {
+            var wasRouter = await routers.RemoveAsync(name.ToLowerInvariant(), cancellationToken);
+            if (!wasRouter)
+            {
+                throw OperationException.NotFound($"No host {Ham4Db.Agents.AgentFailures.Clean(name)} has joined.");
+            }
+        }
+        else if (settings.ClusterOf(host.Name) is { Accounts: not null } cluster)
+        {
+            throw OperationException.Refused(
+                $"{host.Name} is in the cluster {cluster.Name}. Remove it with the action remove of that setup."
+            );
+        }
+        else if (host.IsManager && host.Name == ManagerCertificate.UrlOf(options).IdnHost)
+        {
+            throw OperationException.Refused(
+                $"{host.Name} is this manager. Stop it, and remove it through another one."
+            );
+        }
+        else
+        {
+            await joining.RevokeAsync(host, cancellationToken);
+        }
+
+        await audit.WriteAsync("remove-host", "", instance: null, context.Caller(), $"{name} was removed.");
+        return TypedResults.NoContent();
+    }
+
+    private async Task<JsonHttpResult<JoinTokenView>> NewTokenAsync(
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var body = await V2Body.ReadAsync(
+            context.Request,
+            """{"isForManager":false}""",
+            new JoinTokenBody(),
+            cancellationToken
+        );
+        var isForManager = body.IsForManager == true;
+        var (token, expiresAt) = admission.NewToken(isForManager);
+        await audit.WriteAsync(
+            "join-token",
+            "",
+            instance: null,
+            context.Caller(),
+            $"A token admits {(isForManager ? "managers" : "hosts and routers")} until {expiresAt:u}."
+        );
+        var url = ManagerCertificate.UrlOf(options);
+        return TypedResults.Json(new JoinTokenView(token, $"{url.Host}:{url.Port}", expiresAt), V2Json.Options);
+    }
+
+    private async Task<JsonHttpResult<HostSettingsView>> ReportAsync(
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var body = await V2Body.ReadOpenAsync<HostReportBody>(context.Request, "{}", cancellationToken);
+        var settings = await enrollment.ReadSharedAsync(cancellationToken);
+        if (settings.FindHost(HostAuthenticator.HostOf(context)?.Name ?? "") is not { RemovedAt: null } host)
+        {
+            throw OperationException.Refused("Only the agent of a joined host can fetch its settings.");
+        }
+
+        var cluster = settings.ClusterOf(host.Name);
+        var secret = enrollment.Authority.Secrets;
+        var spare = LoginsOf(host, ClusterAccounts.Decrypt(cluster?.SpareAccounts, secret))
+            .Select(login => login with { Use = "spare" });
+        var view = new HostSettingsView(
+            await joining.RenewAsync(host, body.CertificateExpiresAt, cancellationToken),
+            enrollment.ManagerUrls,
+            cluster?.UsesTls == true,
+            [.. LoginsOf(host, ClusterAccounts.Decrypt(cluster?.Accounts, secret)), .. spare]
+        );
+        return TypedResults.Json(view, V2Json.Options);
+    }
+}

@@ -1,0 +1,143 @@
+using Ham4Db.Core.Rebuilding;
+using Ham4Db.Functions.Api.Access;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Rebuilding;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Setup;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Setup;
+using Ham4Db.Functions.Store;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+
+namespace Ham4Db.Functions.Api.V2.Endpoints;
+
+/// <summary>What joining hosts call. The join token in the body is their only credential.</summary>
+internal sealed class JoinEndpoints(
+    Enrollment enrollment,
+    HostJoining hosts,
+    RouterJoining routers,
+    Audit audit,
+    Ham4DbOptions options
+) : IEndpointGroup
+{
+    private const string Example = """{"token":"...","name":"db1"}""";
+    private const int ShortestHostToken = 32;
+
+    public void Map(RouteGroupBuilder group)
+    {
+        group.MapGet("/join", Describe).Named("GetJoin", "The managers' CA and addresses, for a host that joins.");
+        group
+            .MapPost("/join/host", JoinHostAsync)
+            .Named(
+                "JoinHost",
+                "Admits a database host, and issues its certificate.",
+                new() { Body = typeof(JoinHostBody) }
+            );
+        group
+            .MapPost("/join/manager", JoinManagerAsync)
+            .Named(
+                "JoinManager",
+                "Admits a manager, and gives it what all managers share.",
+                new() { Body = typeof(JoinManagerBody) }
+            );
+        group
+            .MapPost("/join/router", JoinRouterAsync)
+            .Named(
+                "JoinRouter",
+                "Verifies and registers an HAProxy. dryRun only lists what it is to serve.",
+                new() { Body = typeof(JoinRouterBody), Query = [DryRun.Query] }
+            );
+    }
+
+    private static int PortOf(string name, int? port) =>
+        port is > 0 and < ushort.MaxValue
+            ? port.Value
+            : throw OperationException.Invalid($"{name} must be from 1 to {ushort.MaxValue - 1}.");
+
+    private JsonHttpResult<JoinView> Describe() =>
+        TypedResults.Json(new JoinView(enrollment.Authority.Pem, enrollment.ManagerUrls), V2Json.Options);
+
+    private async Task<JsonHttpResult<HostSettingsView>> JoinHostAsync(
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var body = await V2Body.ReadOpenAsync<JoinHostBody>(context.Request, Example, cancellationToken);
+        if (JoinedHost.EngineOf(body.Engine) is null || body.HostToken is not { Length: >= ShortestHostToken })
+        {
+            throw OperationException.Invalid(
+                $"engine must be mariadb, mysql, postgresql or opengauss, and hostToken needs {ShortestHostToken} characters."
+            );
+        }
+
+        var host = new JoinedHost
+        {
+            Name = body.Name ?? "",
+            Product = body.Engine!,
+            Port = PortOf("port", body.Port),
+            PublicKey = body.PublicKey ?? "",
+            TokenHash = HostJoining.Hash(body.HostToken),
+        };
+        var certificate = await hosts.JoinHostAsync(body.Token, host, cancellationToken);
+        await AuditAsync(context, $"The database host {host.Name} has joined.");
+        return TypedResults.Json(
+            new HostSettingsView(certificate, enrollment.ManagerUrls, UsesTls: false, []),
+            V2Json.Options
+        );
+    }
+
+    private async Task<JsonHttpResult<ManagerSecretsView>> JoinManagerAsync(
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var body = await V2Body.ReadOpenAsync<JoinManagerBody>(context.Request, Example, cancellationToken);
+        await hosts.JoinManagerAsync(body.Token, body.Name, ManagerCertificate.UrlOf(options).Port, cancellationToken);
+        await AuditAsync(context, $"The manager {body.Name} has received the CA's key.");
+        return TypedResults.Json(
+            new ManagerSecretsView(enrollment.Authority.KeyPem, enrollment.Authority.Secret, options.Storage),
+            V2Json.Options
+        );
+    }
+
+    private async Task<JsonHttpResult<IReadOnlyList<RoutedClusterView>>> JoinRouterAsync(
+        HttpContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var body = await V2Body.ReadOpenAsync<JoinRouterBody>(context.Request, Example, cancellationToken);
+        var isDryRun = DryRun.IsAsked(context.Request);
+        var router = new JoinedRouter(
+            body.Name ?? "",
+            body.Port is null ? 0 : PortOf("port", body.Port),
+            PortOf("adminPort", body.AdminPort),
+            Required.Text("fingerprint", body.Fingerprint),
+            JoinedAt: default
+        );
+        var served = await routers.JoinAsync(body.Token, body.Cluster ?? "", router, isDryRun, cancellationToken);
+        if (!isDryRun)
+        {
+            await AuditAsync(context, $"The router {router.Host} serves {body.Cluster}.");
+        }
+
+        var views = served.Select(entry => new RoutedClusterView(
+            entry.Cluster.Name,
+            entry.Router.Port,
+            [.. options.Stored.HostsBeside(entry.Cluster.Hosts).Select(host => $"{host.Key}")]
+        ));
+        return TypedResults.Json<IReadOnlyList<RoutedClusterView>>([.. views], V2Json.Options);
+    }
+
+    private Task AuditAsync(HttpContext context, string message) =>
+        audit.WriteAsync("join", "", instance: null, context.Caller(), message);
+}

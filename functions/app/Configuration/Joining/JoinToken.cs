@@ -1,0 +1,41 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Ham4Db.Engines.Shared.Tls;
+
+namespace Ham4Db.Functions.Configuration.Joining;
+
+/// <summary>The permission to join. It is signed and not stored, so every manager accepts it.</summary>
+/// <param name="IsForManager">It admits a manager, which receives the CA's key. Otherwise it admits hosts and routers.</param>
+/// <param name="IssuedAt">When it was made.</param>
+/// <param name="ExpiresAt">When it expires.</param>
+internal sealed record JoinToken(bool IsForManager, DateTimeOffset IssuedAt, DateTimeOffset ExpiresAt)
+{
+    public static readonly TimeSpan Lifetime = TimeSpan.FromHours(2);
+
+    /// <summary>Null unless these managers have made the text.</summary>
+    public static JoinToken? Read(string? text, Authority authority)
+    {
+        if (text?.Split('.') is not [var role, var issued, var expires, var signature, _])
+        {
+            return null;
+        }
+
+        var expected = Encoding.UTF8.GetBytes(authority.Secrets.Sign($"{role}.{issued}.{expires}"));
+        return CryptographicOperations.FixedTimeEquals(expected, Encoding.UTF8.GetBytes(signature))
+            ? new(role == "manager", TimeOf(issued), TimeOf(expires))
+            : null;
+    }
+
+    public string Write(Authority authority)
+    {
+        var role = IsForManager ? "manager" : "host";
+        var signed = $"{role}.{IssuedAt.ToUnixTimeMilliseconds():x}.{ExpiresAt.ToUnixTimeMilliseconds():x}";
+        return $"{signed}.{authority.Secrets.Sign(signed)}.{AuthorityPin.Of(authority.Pem)}";
+    }
+
+    private static DateTimeOffset TimeOf(string digits) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(
+            long.Parse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture)
+        );
+}

@@ -1,0 +1,115 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.Functions.State.Setup;
+
+namespace Ham4Db.Functions.Configuration.Joining;
+
+/// <summary>What the setup commands have stored in place of a configuration file, as last read from the store.</summary>
+internal sealed class StoredSettings
+{
+    private readonly Dictionary<string, JoinedHost> _hosts;
+    private readonly Dictionary<string, (ManagedCluster Cluster, ClusterAccounts? Accounts)> _members = new(
+        StringComparer.OrdinalIgnoreCase
+    );
+    private readonly string _authorityFile;
+
+    public StoredSettings(
+        IReadOnlyList<JoinedHost> hosts,
+        IReadOnlyList<ManagedCluster> clusters,
+        Func<string?, ClusterAccounts?> decrypt,
+        string authorityFile,
+        string managerFile
+    )
+    {
+        Clusters = clusters;
+        _authorityFile = authorityFile;
+        _hosts = hosts.ToDictionary(host => host.Name, StringComparer.OrdinalIgnoreCase);
+        foreach (var cluster in clusters)
+        {
+            var accounts = decrypt(cluster.Accounts);
+            foreach (var host in cluster.Hosts)
+            {
+                _members[host] = (cluster, accounts);
+            }
+        }
+
+        Routers =
+        [
+            .. clusters.SelectMany(cluster =>
+                cluster.Routers.Select(router => AdminOf(cluster.Name, router, authorityFile, managerFile))
+            ),
+        ];
+    }
+
+    public static StoredSettings None { get; } = new([], [], _ => null, "", "");
+
+    public IReadOnlyCollection<JoinedHost> Hosts => _hosts.Values;
+
+    public IReadOnlyList<ManagedCluster> Clusters { get; }
+
+    public IReadOnlyList<HAProxyAdmin> Routers { get; }
+
+    public static HAProxyAdmin AdminOf(string cluster, JoinedRouter router, string authorityFile, string managerFile) =>
+        new()
+        {
+            Address = new InstanceKey(DatabaseEngine.MySql, router.Host, router.AdminPort).ToString(),
+            Clusters = [$"alias={cluster}"],
+            WriterBackend = $"{cluster}-primary",
+            ReaderBackend = $"{cluster}-replicas",
+            CAFile = authorityFile,
+            CertFile = managerFile,
+            Fingerprint = router.Fingerprint,
+        };
+
+    public JoinedHost? FindHost(string name) => _hosts.GetValueOrDefault(name);
+
+    public ManagedCluster? FindCluster(string name) => Clusters.FirstOrDefault(cluster => cluster.Name == name);
+
+    public ManagedCluster? ClusterOf(string host) => _members.GetValueOrDefault(host).Cluster;
+
+    /// <summary>Passwords go only to the server that a host has joined with, never to another port there.</summary>
+    public ClusterAccounts? AccountsOf(InstanceKey key) => MemberAt(key).Accounts;
+
+    public ClusterAccounts? AccountsOf(ClusterTopology topology) => MemberOf(topology).Accounts;
+
+    /// <summary>The CA that must have issued a server's certificate; empty if that is up to the configuration.</summary>
+    public string AuthorityFileOf(InstanceKey key) => MemberAt(key).Cluster is { UsesTls: true } ? _authorityFile : "";
+
+    public ReplicationCredentials? ReplicationOf(ClusterTopology topology) =>
+        MemberOf(topology) switch
+        {
+            ({ UsesTls: true }, { } accounts) => accounts.Replica with
+            {
+                Tls = new() { CaFile = $"{AuthorityPin.HostFolder}/{Authority.CertificateFile}", VerifiesHost = true },
+            },
+            (_, var accounts) => accounts?.Replica,
+        };
+
+    public DataLossPolicy? DataLossOf(ClusterTopology topology) => MemberOf(topology).Cluster?.DataLoss;
+
+    /// <summary>The policy of the cluster that has this alias, or whose primary has this address.</summary>
+    public DataLossPolicy? DataLossOf(string name, string alias) =>
+        (
+            FindCluster(alias)
+            ?? Hosts.Where(host => $"{host.Key}" == name).Select(host => ClusterOf(host.Name)).FirstOrDefault()
+        )?.DataLoss;
+
+    public bool IsRemoved(InstanceKey key) =>
+        FindHost(key.Host) is { RemovedAt: not null } host && host.Port == key.Port;
+
+    /// <summary>The hosts of the cluster that contains one of these servers.</summary>
+    public IEnumerable<JoinedHost> HostsBeside(IEnumerable<string> names) =>
+        names.SelectMany(name => ClusterOf(name)?.Hosts ?? []).Distinct().Select(FindHost).OfType<JoinedHost>();
+
+    private (ManagedCluster? Cluster, ClusterAccounts? Accounts) MemberAt(InstanceKey key) =>
+        FindHost(key.Host) is { RemovedAt: null } host && (host.Port, host.Key.Engine) == (key.Port, key.Engine)
+            ? _members.GetValueOrDefault(host.Name)
+            : default;
+
+    private (ManagedCluster? Cluster, ClusterAccounts? Accounts) MemberOf(ClusterTopology topology) =>
+        _members.Count == 0
+            ? default
+            : topology.Members.Keys.Select(MemberAt).FirstOrDefault(member => member.Cluster is not null);
+}

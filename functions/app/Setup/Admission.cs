@@ -1,0 +1,118 @@
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using Ham4Db.Agents;
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Core.Protection;
+using Ham4Db.Core.Rebuilding;
+using Ham4Db.Core.Reconciliation;
+using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Hosts;
+using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Rebuilding;
+using Ham4Db.Functions.RollingRestarts;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Setup;
+using Ham4Db.Functions.Store;
+using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Storage;
+using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Client;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Ham4Db.Functions.Setup;
+
+/// <summary>Makes join tokens, and checks what every joining host must bring.</summary>
+internal sealed class Admission(Enrollment enrollment, TimeProvider time)
+{
+    // The limit of a certificate's common name.
+    private const int LongestName = 64;
+
+    public (string Text, DateTimeOffset ExpiresAt) NewToken(bool isForManager)
+    {
+        var now = time.GetUtcNow();
+        var token = new JoinToken(isForManager, now, now + JoinToken.Lifetime);
+        return (token.Write(enrollment.Authority), token.ExpiresAt);
+    }
+
+    /// <exception cref="OperationException">It does not admit this kind of host.</exception>
+    public JoinToken CheckToken(string? text, bool isForManager)
+    {
+        var command = isForManager ? "ham4db token --manager" : "ham4db token";
+        var token = JoinToken.Read(text, enrollment.Authority);
+        var problem = token switch
+        {
+            null => "is not valid",
+            _ when token.ExpiresAt < time.GetUtcNow() => $"expired at {token.ExpiresAt:u}",
+            { IsForManager: true } when !isForManager => "is for a manager",
+            { IsForManager: false } when isForManager => "is for database hosts and routers",
+            _ => null,
+        };
+        return problem is null
+            ? token!
+            : throw OperationException.Refused($"The token {problem}. Run '{command}' on a manager for another one.");
+    }
+
+    /// <returns>The name in lower case.</returns>
+    /// <exception cref="OperationException">The manager could not reach a host of this name.</exception>
+    public static async Task<string> CheckNameAsync(
+        string? given,
+        int port,
+        AllowList allowed,
+        CancellationToken cancellationToken
+    )
+    {
+        const string Advice = "Use --address with a name or an IP address that every other host can reach.";
+        var name = (given ?? "").ToLowerInvariant();
+        var isPlain = name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or ':');
+        if (
+            !isPlain
+            || name.Length > LongestName
+            || name.EndsWith('.')
+            || Uri.CheckHostName(name) == UriHostNameType.Unknown
+        )
+        {
+            throw OperationException.Invalid(
+                $"'{AgentFailures.Clean(name)}' is not a host name of at most {LongestName} characters. {Advice}"
+            );
+        }
+
+        try
+        {
+            await allowed.ResolveAllowedAsync(name, port, cancellationToken);
+            return name;
+        }
+        catch (SocketException)
+        {
+            throw OperationException.Refused($"The manager cannot resolve the name {name}. {Advice}");
+        }
+        catch (HostNotAllowedException exception)
+        {
+            throw OperationException.Refused(exception.Message);
+        }
+    }
+
+    /// <exception cref="OperationException">The host was removed after the token was made.</exception>
+    public static void EnsureNotRemoved(JoinedHost? known, JoinToken token)
+    {
+        if (known?.RemovedAt > token.IssuedAt)
+        {
+            throw OperationException.Refused(
+                $"{known.Name} was removed after this token was made. It needs a new token."
+            );
+        }
+    }
+}

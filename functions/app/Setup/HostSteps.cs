@@ -1,0 +1,160 @@
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using Ham4Db.Agents;
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Core.Protection;
+using Ham4Db.Core.Rebuilding;
+using Ham4Db.Core.Reconciliation;
+using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Hosts;
+using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Rebuilding;
+using Ham4Db.Functions.RollingRestarts;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Setup;
+using Ham4Db.Functions.Store;
+using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Storage;
+using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Client;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Ham4Db.Functions.Setup;
+
+/// <summary>The steps that configure, add or remove one server.</summary>
+internal sealed class HostSteps(
+    Enrollment enrollment,
+    SetupAgents agents,
+    ManagedMembers members,
+    ClusterSteps clusters,
+    HostJoining joining,
+    RebuildPlanning planning,
+    Instances instances,
+    FleetStore store
+)
+{
+    public async Task InstallAsync(SetupAttempt attempt)
+    {
+        var cluster = attempt.Cluster;
+        var isCopied = cluster.Run.Steps.Any(step => step.Kind == SetupTaskKind.Copy && step.Host == attempt.Step.Host);
+        var accounts = ClusterAccounts.Decrypt(cluster.Accounts, enrollment.Authority.Secrets)!;
+        var request = isCopied
+            ? SetupAgents.WithAccounts(SetupStep.SetupAwaitCopy, cluster, accounts)
+            : new() { Step = SetupStep.SetupConfigure, Restarts = true };
+        request.Installs = true;
+        await agents.ChangeAsync(attempt.Host, request, attempt.Cancellation);
+    }
+
+    public async Task ConfigureAsync(SetupAttempt attempt)
+    {
+        var answers = await Task.WhenAll(
+            attempt.Hosts.Select(host =>
+                agents.AskAsync(host, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation)
+            )
+        );
+        var request = new SetupRequest
+        {
+            Step = SetupStep.SetupConfigure,
+            Installs = attempt.Cluster.Installed.Contains(attempt.Step.Host),
+            KeepsName = answers.Any(answer => answer.CommitsWait || answer.Problems.Count > 0),
+        };
+        await agents.ChangeAsync(attempt.Host, request, attempt.Cancellation);
+    }
+
+    /// <returns>The progress of the copy; null once the server replicates.</returns>
+    public async Task<string?> CopyAsync(SetupAttempt attempt)
+    {
+        var key = attempt.Host.Key;
+        var topology = await clusters.ProbeAsync(attempt);
+        var state = await store.States.GetAsync(topology.ClusterId, attempt.Cancellation);
+        switch (state.Rebuilds.FirstOrDefault(rebuild => rebuild.Uid == attempt.Uid))
+        {
+            case { Phase: RebuildPhase.Ended, Error: "" }:
+                return null;
+            case { Phase: RebuildPhase.Ended } failed:
+                throw OperationException.Refused($"The copy to {key} failed: {failed.Error}");
+            case { } running:
+                return $"{running.Phase}. {running.Progress}".TrimEnd();
+        }
+
+        // The rebuild is confirmed for a server without data, and any time may have passed since that was checked.
+        var answer = await agents.ChangeAsync(
+            attempt.Host,
+            new() { Step = SetupStep.SetupSurvey },
+            attempt.Cancellation
+        );
+        if (answer.HoldsData)
+        {
+            throw OperationException.Refused($"{key} holds data now, so it was not replaced.");
+        }
+
+        var (plan, record) = await planning.PlanAsync(
+            topology.ClusterId,
+            new(key, RebuildMode.Add, IsConfirmed: true),
+            attempt.Cancellation
+        );
+        if (plan.Refusals.Count > 0)
+        {
+            throw SetupAttempt.NotYet(string.Join(' ', plan.Refusals));
+        }
+
+        // The cluster's monitor starts the rebuild's orchestration.
+        record = record with { Uid = attempt.Uid, Actor = attempt.Caller.Actor };
+        var isOpen = await CallClusterEntity.CallAsync<bool>(
+            store,
+            attempt.Caller.Client,
+            topology.ClusterId,
+            ClusterOperations.OpenRebuild,
+            record,
+            attempt.Cancellation
+        );
+        return isOpen ? "Copy." : throw SetupAttempt.NotYet($"A recovery is running, or another rebuild uses {key}.");
+    }
+
+    public async Task LeaveAsync(SetupAttempt attempt)
+    {
+        var host = attempt.Host;
+        var topology = await members.ProbeAsync(attempt.Cluster.Hosts, attempt.Cancellation);
+        if (topology?.Members.GetValueOrDefault(host.Key) is { } member && host.RemovedAt is null)
+        {
+            if (RebuildRules.WhyNeeded(topology, host.Key).FirstOrDefault() is { } reason)
+            {
+                throw OperationException.Refused(reason);
+            }
+
+            // It would otherwise keep acknowledging commits. One that is down loses its account in the next steps.
+            if (member is { IsLastCheckValid: true, Snapshot.Replication.IsDetached: false })
+            {
+                await clusters.OperateAsync(attempt, "detach-replica", host.Key);
+            }
+        }
+
+        await joining.RevokeAsync(host, attempt.Cancellation);
+        if (await store.Directory.FindAsync(host.Key, attempt.Cancellation) is not null)
+        {
+            await instances.ForgetAsync(host.Key, attempt.Caller, attempt.Cancellation);
+        }
+
+        await attempt.SaveAsync(now =>
+            now with
+            {
+                Hosts = [.. now.Hosts.Except([host.Name])],
+                Installed = [.. now.Installed.Except([host.Name])],
+            }
+        );
+    }
+}

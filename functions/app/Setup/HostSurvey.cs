@@ -1,0 +1,134 @@
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using Ham4Db.Agents;
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Core.Protection;
+using Ham4Db.Core.Rebuilding;
+using Ham4Db.Core.Reconciliation;
+using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Configuration.Hosts;
+using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Rebuilding;
+using Ham4Db.Functions.RollingRestarts;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Setup;
+using Ham4Db.Functions.Store;
+using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Storage;
+using Microsoft.Azure.Functions.Worker;
+using Microsoft.DurableTask;
+using Microsoft.DurableTask.Client;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Ham4Db.Functions.Setup;
+
+/// <summary>Asks the hosts of a plan what they run, and refuses the plan if they cannot form a cluster.</summary>
+internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, Ham4DbOptions options)
+{
+    public static string Changes(SetupAnswer answer) =>
+        answer.Changes.Count == 0
+            ? "its running settings stay as they are"
+            : string.Join(", ", answer.Changes.Select(AgentFailures.Clean));
+
+    /// <param name="plan">Gets the refusals.</param>
+    /// <param name="installs">The hosts that are to get their address, identity and TLS.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <returns>The answer of each host, unless the plan is refused.</returns>
+    public async Task<Dictionary<string, SetupAnswer>> RunAsync(
+        SetupPlan plan,
+        IReadOnlyList<string> installs,
+        CancellationToken cancellationToken
+    )
+    {
+        plan.Refusals.AddRange(plan.Hosts.Select(name => WhyUnusable(name, plan.Name)).OfType<string>());
+        if (plan.Refusals.Count > 0)
+        {
+            return [];
+        }
+
+        var hosts = plan.Hosts.ConvertAll(name => options.Stored.FindHost(name)!);
+        if (hosts.DistinctBy(host => host.Product).Count() > 1)
+        {
+            plan.Refusals.Add(
+                $"The hosts run different products: {string.Join(", ", hosts.Select(host => $"{host.Name} runs {host.Product}"))}."
+            );
+            return [];
+        }
+
+        // A member that is down must not keep a replacement from being added.
+        var needed = plan.Action == SetupAction.Protect ? plan.Hosts : installs;
+        var asked = await Task.WhenAll(
+            hosts.Select(host =>
+                AskAsync(host, installs.Contains(host.Name) || plan.Installed.Contains(host.Name), cancellationToken)
+            )
+        );
+        var answers = plan.Hosts.Zip(asked).ToDictionary();
+        plan.Refusals.AddRange(
+            hosts
+                .Where(host => needed.Contains(host.Name))
+                .SelectMany(host => answers[host.Name].Problems, SetupAgents.Describe)
+        );
+        if (plan.Refusals.Count > 0)
+        {
+            return [];
+        }
+
+        var running = hosts.FindAll(host => answers[host.Name].Problems.Count == 0);
+        if (running.DistinctBy(host => answers[host.Name].Version).Count() > 1)
+        {
+            var versions = running.Select(host =>
+                $"{host.Name} runs {AgentFailures.Clean(answers[host.Name].Version)}"
+            );
+            plan.Refusals.Add($"The servers need the same major version: {string.Join(", ", versions)}.");
+        }
+
+        plan.Refusals.AddRange(await ports.FindClosedAsync(running, cancellationToken));
+        return answers;
+    }
+
+    private string? WhyUnusable(string name, string cluster) =>
+        options.Stored.FindHost(name) switch
+        {
+            null or { RemovedAt: not null } =>
+                $"{AgentFailures.Clean(name)} has not joined. Run 'ham4db-agent join' there; 'ham4db hosts' lists the hosts that have.",
+            { IsManager: true } => $"{name} is a manager.",
+            { Product: "opengauss" } =>
+                $"{name} runs openGauss, which cannot be protected yet. Its cluster is monitored as soon as its hosts have joined.",
+            _ when options.Stored.ClusterOf(name) is { } other && other.Name != cluster =>
+                $"{name} is in the cluster {other.Name}.",
+            _ => null,
+        };
+
+    private async Task<SetupAnswer> AskAsync(JoinedHost host, bool installs, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await agents.AskAsync(
+                host,
+                new() { Step = SetupStep.SetupSurvey, Installs = installs },
+                cancellationToken
+            );
+        }
+        catch (InstanceUnreachableException exception)
+        {
+            var advice =
+                exception.Failure.Kind == ProbeFailureKind.Error
+                    ? $"Check that the name {host.Name} leads to the host that joined with it."
+                    : $"Check that ham4db-agent runs there, and open port {HostJoining.AgentPort} to the managers.";
+            return new() { Problems = { $"{exception.Message.TrimEnd('.')}. {advice}" } };
+        }
+    }
+}

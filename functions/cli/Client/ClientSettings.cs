@@ -1,0 +1,64 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Ham4Db.Cli.Client;
+
+/// <summary>The CLI's own configuration, which <c>ham4db init</c> writes. It applies when no address is given.</summary>
+/// <param name="Api">The managers' URLs, separated by spaces.</param>
+/// <param name="Token">The token for them.</param>
+/// <param name="Authority">The certificates of their CA.</param>
+internal sealed record ClientSettings(string Api, string Token, string Authority)
+{
+    public const string SystemFile = "/etc/ham4db/client.json";
+
+    /// <returns>Null if there is no file.</returns>
+    /// <exception cref="CliException">The file cannot be used.</exception>
+    public static ClientSettings? Find(CliEnvironment environment)
+    {
+        var own = environment.Variable("HOME") is { Length: > 0 } home
+            ? Path.Combine(home, ".config/ham4db/client.json")
+            : null;
+        if (Array.Find([own, SystemFile], File.Exists) is not { } path)
+        {
+            return null;
+        }
+
+        try
+        {
+            var settings = JsonSerializer.Deserialize<ClientSettings>(File.ReadAllText(path));
+            return settings is { Api: not null, Token: not null, Authority: not null }
+                ? settings
+                : throw new JsonException("It needs Api, Token and Authority.");
+        }
+        catch (UnauthorizedAccessException)
+        {
+            throw new CliException(
+                ExitCodes.Unauthorized,
+                $"Only root can read {path}. Use sudo, or copy that file to ~/.config/ham4db/client.json."
+            );
+        }
+        catch (Exception exception) when (exception is IOException or JsonException)
+        {
+            throw new CliException(ExitCodes.Configuration, $"{path} cannot be used: {exception.Message}", exception);
+        }
+    }
+
+    /// <summary>A client for these managers. Credentials from options or variables take precedence.</summary>
+    public ApiClient Connect(ApiCredentials given) =>
+        new(
+            ApiClient.ParseAddresses(Api)
+                ?? throw new CliException(ExitCodes.Configuration, $"Api in client.json is not a list of URLs: {Api}"),
+            given.Header is null ? ApiCredentials.Bearer(Token) : given,
+            Authority
+        );
+
+    public string ToJson() =>
+        new JsonObject
+        {
+            ["Api"] = Api,
+            ["Token"] = Token,
+            ["Authority"] = Authority,
+        }.ToJsonString(new() { WriteIndented = true }) + "\n";
+
+    public override string ToString() => Api;
+}

@@ -1,0 +1,108 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Ham4Db.Cli.Client;
+using Ham4Db.Cli.Rendering;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.State.Setup;
+
+namespace Ham4Db.Cli.Commands.Setup;
+
+/// <summary>Ham4Db's part of <c>haproxy.cfg</c>. docs/routing.md gives the reason for each line.</summary>
+internal static class HAProxyConfiguration
+{
+    public const string MainFile = "/etc/haproxy/haproxy.cfg";
+    public const string CertificateFile = "/etc/haproxy/ham4db.pem";
+    public const string AuthorityFile = "/etc/haproxy/ham4db-ca.pem";
+    public const string ScriptFile = "/etc/haproxy/ham4db.lua";
+    public const int AdminPort = 9999;
+
+    public const string Script = """
+        core.register_action("ham4db-wait", { "tcp-req" }, function(txn, backend)
+          while txn.f:nbsrv(backend) == 0 do core.msleep(50) end
+        end, 1)
+
+        """;
+
+    private const string Begin = "# Begin of Ham4Db's sections, which 'ham4db router add' replaces";
+    private const string End = "# End of Ham4Db's sections";
+    private const string SocketName = "ham4db.sock";
+
+    /// <summary>The present file with Ham4Db's sections at its end, so that its own account, log and proxies stay.</summary>
+    public static string Merge(string present, IEnumerable<RoutedClusterView> clusters)
+    {
+        var begin = present.IndexOf(Begin, StringComparison.Ordinal);
+        var end = present.IndexOf(End, Math.Max(begin, 0), StringComparison.Ordinal);
+        var own = begin < 0 || end < 0 ? present : present[..begin].TrimEnd() + present[(end + End.Length)..];
+        var sections = clusters.OrderBy(cluster => cluster.Port).Select(Listeners);
+        return $"{own.TrimEnd()}\n\n{Begin}\n{Common(own)}\n{string.Concat(sections)}{End}\n";
+    }
+
+    // On Debian 12, TLS on a stats socket has no effect, so a proxy in front of a Unix socket provides it.
+    private static string Common(string own)
+    {
+        var chroot = ValueOf(own, "chroot");
+        var folder = chroot ?? "/run/haproxy";
+        return $$"""
+            global
+              hard-stop-after 10s
+              stats socket {{folder}}/{{SocketName}} mode 600 user {{ValueOf(own, "user") ?? "root"}} level admin
+              stats maxconn 100
+              lua-load {{ScriptFile}}
+
+            defaults
+              mode tcp
+              timeout connect 2s
+              timeout client 1h
+              timeout server 1h
+              default-server init-addr libc,none
+
+            listen ham4db-managers
+              bind :{{AdminPort}} ssl crt {{CertificateFile}} ca-file {{AuthorityFile}} verify required
+              tcp-request session reject unless { ssl_c_s_dn(cn) -m str "{{AuthorityPin.ManagerName}}" }
+              timeout client 10s
+              server runtime unix@{{(chroot is null ? folder : "")}}/{{SocketName}}
+
+            """;
+    }
+
+    private static string Listeners(RoutedClusterView cluster)
+    {
+        var servers = string.Concat(
+            cluster.Servers.Select(server =>
+                $"  server {server[..server.LastIndexOf(':')].Trim('[', ']').Replace(':', '-')} {server} disabled\n"
+            )
+        );
+        return $$"""
+            listen {{cluster.Name}}-primary
+              bind :{{cluster.Port}}
+              tcp-request inspect-delay 10s
+              tcp-request content lua.ham4db-wait {{cluster.Name}}-primary
+              retries 0
+            {{servers}}
+            listen {{cluster.Name}}-replicas
+              bind :{{cluster.Port + 1}}
+              use_backend {{cluster.Name}}-primary if { nbsrv({{cluster.Name}}-replicas) eq 0 }
+              balance roundrobin
+              option redispatch 1
+            {{servers}}
+
+            """;
+    }
+
+    private static string? ValueOf(string text, string keyword) =>
+        text.Split('\n')
+            .Select(line => line.Split('#')[0].Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
+            .FirstOrDefault(words => words.Length == 2 && words[0] == keyword)
+            ?[1];
+}

@@ -1,0 +1,156 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Ham4Db.Cli.Client;
+using Ham4Db.Cli.Rendering;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.State.Setup;
+
+namespace Ham4Db.Cli.Commands.Setup;
+
+/// <summary>The commands <c>token</c> and <c>hosts</c>.</summary>
+internal static class HostCommands
+{
+    public static readonly string TokenPath = ApiClient.Path("v2", "join-tokens");
+
+    private static readonly string HostsPath = ApiClient.Path("v2", "hosts");
+
+    public static Command[] Create(CliEnvironment environment) => [Token(environment), List(environment)];
+
+    /// <summary>The joined hosts; none if the manager is too old, or the caller may not list them.</summary>
+    public static async Task<IReadOnlyList<HostView>> TryListAsync(CommandRun run, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await run.Api.ReadAsync<HostsView>(HostsPath, cancellationToken)).Hosts ?? [];
+        }
+        catch (CliException exception) when (exception.ExitCode != ExitCodes.Unreachable)
+        {
+            return [];
+        }
+    }
+
+    private static Command Token(CliEnvironment environment)
+    {
+        var manager = new Option<bool>("--manager")
+        {
+            Description = "Admit a manager, which receives the CA's key, instead of hosts and routers.",
+        };
+        return ClientCommand.Create(
+            "token",
+            "Make a token with which hosts can join for two hours.",
+            environment,
+            [manager],
+            async (run, cancellationToken) =>
+            {
+                var isForManager = run.Parsed.GetValue(manager);
+                var answer = await run.Api.PostAsync(
+                    TokenPath,
+                    new JsonObject { ["isForManager"] = isForManager }.ToJsonString(),
+                    cancellationToken
+                );
+                var token = answer.Read<JoinTokenView>();
+                var line = $"{(isForManager ? "ham4db" : "ham4db-agent")} join {token.Manager} --token {token.Token}";
+                await run.ShowAsync(answer, _ => run.Environment.Output.WriteLine(SafeText.Clean(line)));
+            }
+        );
+    }
+
+    private static Command List(CliEnvironment environment) =>
+        ClientCommand.Create(
+            "hosts",
+            "Show or remove the hosts that have joined.",
+            environment,
+            [Remove(environment)],
+            async (run, cancellationToken) =>
+            {
+                var answer = await run.Api.GetAsync(HostsPath, cancellationToken);
+                var rows = answer
+                    .Read<HostsView>()
+                    .Hosts.Select(host =>
+                        (string?[])
+                            [
+                                $"{host.Name}:{host.Port}",
+                                host.Engine.Length > 0 ? host.Engine : host.Kind,
+                                host.IsRemoved ? "(removed)" : host.Cluster,
+                                host.IsRemoved ? "" : $"{host.CertificateExpiresAt:yyyy-MM-dd}",
+                            ]
+                    );
+                await run.ShowAsync(answer, _ =>
+                    RowsView.Show(
+                        run.Screen,
+                        "No host has joined.",
+                        ["Host", "Runs", "Cluster", "Certificate expires"],
+                        rows
+                    )
+                );
+            }
+        );
+
+    private static Command Remove(CliEnvironment environment)
+    {
+        var host = TextArgument.Create("host", "Its name, without a port.");
+        var router = new Option<bool>("--router")
+        {
+            Description = "Remove only the router on a host that runs a server or a manager too.",
+        };
+        return ClientCommand.Create(
+            "remove",
+            "Remove a host and revoke its credentials. A cluster that loses a server gets new passwords.",
+            environment,
+            [host, router],
+            async (run, cancellationToken) =>
+            {
+                var name = run.Parsed.GetRequiredValue(host).ToLowerInvariant();
+                var cluster = run.Parsed.GetValue(router) ? null : await FindClusterAsync(run, name, cancellationToken);
+                var follower = new SetupFollower(run, cluster ?? "", SetupAction.Remove, [name]);
+                await (
+                    cluster is null
+                        ? run.Api.DeleteAsync(
+                            $"{HostsPath}/{Uri.EscapeDataString(name)}?router={run.Parsed.GetValue(router)}",
+                            cancellationToken
+                        )
+                        : follower.RunAsync(isDryRun: false, cancellationToken)
+                );
+                follower.Print($"{name} is removed. Stop its services, because nothing manages them now.");
+            }
+        );
+    }
+
+    // A removal that was interrupted has taken the host out of its cluster, and has yet to replace the passwords.
+    private static async Task<string?> FindClusterAsync(
+        CommandRun run,
+        string name,
+        CancellationToken cancellationToken
+    )
+    {
+        var hosts = (await run.Api.ReadAsync<HostsView>(HostsPath, cancellationToken))
+            .Hosts.Where(host => host.Kind == "database")
+            .ToList();
+        if (hosts.Find(host => host.Name == name) is { Cluster.Length: > 0 } member)
+        {
+            return member.Cluster;
+        }
+
+        foreach (var cluster in hosts.Select(host => host.Cluster).Where(cluster => cluster.Length > 0).Distinct())
+        {
+            var setup = await run.Api.ReadAsync<SetupView>(SetupFollower.PathOf(cluster), cancellationToken);
+            if (setup is { Action: SetupAction.Remove, State: not SetupState.Succeeded } && setup.Hosts.Contains(name))
+            {
+                return cluster;
+            }
+        }
+
+        return null;
+    }
+}

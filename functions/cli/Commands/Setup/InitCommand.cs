@@ -1,0 +1,158 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Ham4Db.Cli.Client;
+using Ham4Db.Cli.Rendering;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.State.Setup;
+
+namespace Ham4Db.Cli.Commands.Setup;
+
+/// <summary><c>init</c>: sets up the first manager.</summary>
+internal static class InitCommand
+{
+    public static Command Create(CliEnvironment environment)
+    {
+        var address = ManagerInstallation.AddressOption();
+        var certificate = new Option<string>("--ca-cert")
+        {
+            Description = "Use your own CA: its certificate, followed by those above it.",
+            HelpName = "file",
+        };
+        var key = new Option<string>("--ca-key")
+        {
+            Description = "The unencrypted key of --ca-cert.",
+            HelpName = "file",
+        };
+        var command = new Command(
+            "init",
+            "Set up the first manager: a CA, TLS, an administrator's token, and the service."
+        )
+        {
+            address,
+            certificate,
+            key,
+        };
+        command.SetAction(
+            async (parsed, cancellationToken) =>
+            {
+                ManagerInstallation.EnsurePackaged("ham4db init");
+                var name = parsed.GetValue(address) is { } given ? ManagerInstallation.NameOf(given) : null;
+                var own = ReadOwn(parsed.GetValue(certificate), parsed.GetValue(key), environment.Time.GetUtcNow());
+                var lines = await RunAsync(name, own, environment.Time.GetUtcNow(), cancellationToken);
+                await environment.Output.WriteLineAsync(lines);
+                return ExitCodes.Ok;
+            }
+        );
+        return command;
+    }
+
+    private static async Task<string> RunAsync(
+        string? name,
+        Authority? own,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!ManagerInstallation.HasAuthority)
+        {
+            await ManagerInstallation.SaveAsync(own ?? Authority.Create(now));
+        }
+
+        var authority = ManagerInstallation.LoadAuthority();
+        if (own is not null && own.Pem != authority.Pem)
+        {
+            throw new CliException(
+                ExitCodes.Refused,
+                $"This manager has another CA in {ManagerInstallation.AuthorityFolder}, and its hosts depend on it."
+            );
+        }
+
+        if (await ManagerInstallation.IsConfiguredByHandAsync())
+        {
+            throw new CliException(
+                ExitCodes.Configuration,
+                $"""
+                The CA is ready, but {ManagerInstallation.ConfigurationFile} is your own, so it was not changed. Add these settings, and run this command again:
+                  "AuthorityFolder": "{ManagerInstallation.AuthorityFolder}"
+                  in AccessTokens: "admin": "{ManagerInstallation.TokenHash(authority)}"
+                  in AccessRoles: "token:admin": "admin"
+                The manager also needs an AuthenticationMethod, and a ListenAddress with port {ManagerInstallation.Port} on all interfaces.
+                It will then serve HTTPS, so its present clients and agents need {ManagerInstallation.AuthorityFolder}/{Authority.CertificateFile}.
+                """
+            );
+        }
+
+        var (url, isChanged) = await ManagerInstallation.StartAsync(
+            authority,
+            name,
+            others: [],
+            isChanged: false,
+            cancellationToken
+        );
+        var token = new JoinToken(IsForManager: false, now, now + JoinToken.Lifetime).Write(authority);
+        return $"""
+            The manager {(
+                isChanged ? "runs" : "already runs"
+            )} at {url}. Sign in there with the token in {ClientSettings.SystemFile}.
+            Back up {ManagerInstallation.AuthorityFolder}: the stored passwords cannot be read without it.
+
+            Within two hours, run this on each database host:
+
+              ham4db-agent join {url.Authority} --token {token}
+
+            Then run 'ham4db create NAME HOST HOST HOST' here, or 'ham4db protect' for an existing cluster.
+            """;
+    }
+
+    private static Authority? ReadOwn(string? certificateFile, string? keyFile, DateTimeOffset now)
+    {
+        if (certificateFile is null && keyFile is null)
+        {
+            return null;
+        }
+
+        if (certificateFile is null || keyFile is null)
+        {
+            throw new CliException(ExitCodes.Usage, "--ca-cert and --ca-key are needed together.");
+        }
+
+        try
+        {
+            // Only the certificates are published, even if the file also holds the key.
+            var chain = new X509Certificate2Collection();
+            chain.ImportFromPemFile(certificateFile);
+            var authority = new Authority(
+                chain.ExportCertificatePems() + "\n",
+                File.ReadAllText(keyFile),
+                SharedSecret.NewKey()
+            );
+            using var trial = X509Certificate2.CreateFromPem(authority.IssueForManager("localhost", now));
+            return authority.HasIssued(trial)
+                ? authority
+                : throw new CryptographicException(
+                    "What it issues is not valid. Append the certificates up to the root, and check its expiry and constraints."
+                );
+        }
+        catch (Exception exception)
+            when (exception is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException
+            )
+        {
+            throw new CliException(
+                ExitCodes.Usage,
+                $"{certificateFile} and {keyFile} cannot be used as a CA: {exception.Message}",
+                exception
+            );
+        }
+    }
+}

@@ -1,0 +1,229 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Ham4Db.Cli.Client;
+using Ham4Db.Cli.Rendering;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.State.Setup;
+
+namespace Ham4Db.Cli.Commands.Setup;
+
+/// <summary>The files and the service of a manager that was installed from the package.</summary>
+internal static class ManagerInstallation
+{
+    public const string Unit = "ham4db.service";
+    public const string Account = "ham4db";
+    public const string AuthorityFolder = "/etc/ham4db/authority";
+    public const string ConfigurationFile = "/etc/ham4db/ham4db.conf.json";
+    public const string DataFolder = "/var/lib/ham4db";
+    public const string StorageVariable = "Ham4Db__Storage";
+    public const string UrlVariable = "Ham4Db__HTTPAdvertise";
+    public const int Port = 3000;
+
+    private const string VariablesFile = "/etc/ham4db/ham4db.env";
+    private const string Sample = "/usr/share/ham4db/ham4db.conf.json";
+    private const string Owner = $"root:{Account}";
+
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
+
+    public static bool HasAuthority => File.Exists(Path.Combine(AuthorityFolder, Authority.CertificateFile));
+
+    public static Option<string> AddressOption() =>
+        new("--address")
+        {
+            Description = "The name or IP address by which other hosts reach this one. Default: its host name.",
+            HelpName = "name",
+        };
+
+    /// <exception cref="CliException">It is no host name.</exception>
+    public static string NameOf(string? given)
+    {
+        var name = (given ?? Dns.GetHostName()).ToLowerInvariant();
+        return Uri.CheckHostName(name) != UriHostNameType.Unknown
+            ? name
+            : throw new CliException(
+                ExitCodes.Usage,
+                $"'{name}' is not a host name or an IP address. Give --address without a port."
+            );
+    }
+
+    /// <exception cref="JoinException">This host cannot be set up by command.</exception>
+    public static void EnsurePackaged(string command)
+    {
+        SystemSetup.EnsureRootAndSystemd(command);
+        if (!File.Exists(Sample))
+        {
+            throw new JoinException($"'{command}' needs the package ham4db, which brings the service and its account.");
+        }
+    }
+
+    /// <summary>Whether an operator has written the configuration, which is then never replaced.</summary>
+    public static async Task<bool> IsConfiguredByHandAsync() =>
+        await SystemSetup.ReadAsync(ConfigurationFile) is { } text
+        && text != await SystemSetup.ReadAsync(Sample)
+        && !text.Contains(AuthorityFolder, StringComparison.Ordinal);
+
+    public static Authority LoadAuthority()
+    {
+        try
+        {
+            return Authority.Load(AuthorityFolder);
+        }
+        catch (Exception exception) when (exception is IOException or CryptographicException)
+        {
+            throw new CliException(
+                ExitCodes.Configuration,
+                $"The CA in {AuthorityFolder} cannot be used. Copy that directory from another manager or a backup. {exception.Message}",
+                exception
+            );
+        }
+    }
+
+    /// <remarks>The certificate is last, because its presence shows that the CA is complete.</remarks>
+    public static async Task SaveAsync(Authority authority)
+    {
+        await SystemSetup.WriteAsync(
+            Path.Combine(AuthorityFolder, Authority.KeyFile),
+            authority.KeyPem,
+            SystemSetup.ForGroup,
+            Owner
+        );
+        await SystemSetup.WriteAsync(
+            Path.Combine(AuthorityFolder, Authority.SecretFile),
+            authority.Secret + "\n",
+            SystemSetup.ForGroup,
+            Owner
+        );
+        await SystemSetup.WriteAsync(
+            Path.Combine(AuthorityFolder, Authority.CertificateFile),
+            authority.Pem,
+            SystemSetup.ForAll
+        );
+    }
+
+    public static async Task<string?> ReadVariableAsync(string name) =>
+        EnvironmentFile.Parse(await SystemSetup.ReadAsync(VariablesFile) ?? "").GetValueOrDefault(name);
+
+    /// <returns>Whether it has changed.</returns>
+    public static async Task<bool> SetVariableAsync(string name, string value)
+    {
+        if (await ReadVariableAsync(name) == value)
+        {
+            return false;
+        }
+
+        var others = (await SystemSetup.ReadAsync(VariablesFile) ?? "")
+            .TrimEnd()
+            .Split('\n')
+            .Where(line => !line.StartsWith($"{name}=", StringComparison.Ordinal));
+        var quoted = value.Replace("'", "%27", StringComparison.Ordinal).Replace("\n", "%0A", StringComparison.Ordinal);
+        return await SystemSetup.WriteAsync(
+            VariablesFile,
+            string.Join('\n', [.. others, $"{name}='{quoted}'", ""]),
+            SystemSetup.Private
+        );
+    }
+
+    /// <summary>Completes the configuration, starts the service, and waits for it.</summary>
+    /// <param name="authority">The CA.</param>
+    /// <param name="name">The host's name; null to keep that of an earlier run.</param>
+    /// <param name="others">The URLs of the other managers.</param>
+    /// <param name="isChanged">The caller has changed a setting.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <returns>This manager's URL, and whether anything has changed.</returns>
+    public static async Task<(Uri Url, bool IsChanged)> StartAsync(
+        Authority authority,
+        string? name,
+        IEnumerable<string> others,
+        bool isChanged,
+        CancellationToken cancellationToken
+    )
+    {
+        var url = (name is null ? await ReadVariableAsync(UrlVariable) : null)
+            ?? new UriBuilder(Uri.UriSchemeHttps, NameOf(name), Port).Uri.AbsoluteUri.TrimEnd('/');
+        isChanged |= await SetVariableAsync(UrlVariable, url);
+        if (
+            (await SystemSetup.ReadAsync(ConfigurationFile))?.Contains(AuthorityFolder, StringComparison.Ordinal)
+            != true
+        )
+        {
+            isChanged |= await SystemSetup.WriteAsync(
+                ConfigurationFile,
+                Configuration(authority),
+                SystemSetup.ForGroup,
+                Owner
+            );
+        }
+
+        var local = $"https://localhost:{Port}";
+        var client = new ClientSettings(
+            string.Join(' ', others.Except([url]).Prepend(local)),
+            authority.Secrets.AdminToken,
+            authority.Pem
+        );
+        if (isChanged || !File.Exists(ClientSettings.SystemFile))
+        {
+            await SystemSetup.WriteAsync(ClientSettings.SystemFile, client.ToJson(), SystemSetup.Private);
+        }
+
+        await SystemSetup.StartAsync(Unit, restarts: isChanged);
+        await AwaitReadyAsync(authority, cancellationToken);
+        return (new(url), isChanged);
+    }
+
+    public static async Task AwaitReadyAsync(Authority authority, CancellationToken cancellationToken)
+    {
+        using var client = new JoinClient(new($"https://localhost:{Port}"), authority.Pem);
+        var url = await ReadVariableAsync(UrlVariable);
+        var waited = Stopwatch.StartNew();
+        var problem = "It does not list itself among the managers.";
+        while (waited.Elapsed < StartTimeout)
+        {
+            try
+            {
+                var managers = JoinClient.TextsOf(
+                    (await client.SendAsync("join", body: null, cancellationToken))["managers"]
+                );
+                if (url is null || managers.Contains(url))
+                {
+                    return;
+                }
+            }
+            catch (JoinException exception)
+            {
+                problem = exception.Message;
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(250), cancellationToken);
+        }
+
+        throw new JoinException($"The manager has not started. See 'journalctl -u ham4db'. {problem}");
+    }
+
+    public static string TokenHash(Authority authority) =>
+        $"sha256:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(authority.Secrets.AdminToken)))}";
+
+    private static string Configuration(Authority authority) =>
+        $$"""
+            {
+              // Written by "ham4db init". Give every manager the same file. What differs between them is in ham4db.env.
+              "ListenAddress": ":{{Port}}",
+              "AuthorityFolder": "{{AuthorityFolder}}",
+              "AuthenticationMethod": "token",
+              "AccessTokens": { "admin": "{{TokenHash(authority)}}" },
+              "AccessRoles": { "token:admin": "admin" },
+              "RecoverMasterClusterFilters": ["*"],
+            }
+
+            """;
+}

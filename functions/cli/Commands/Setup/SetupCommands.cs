@@ -1,0 +1,182 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Ham4Db.Cli.Client;
+using Ham4Db.Cli.Rendering;
+using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.State.Setup;
+
+namespace Ham4Db.Cli.Commands.Setup;
+
+/// <summary>The commands <c>create</c>, <c>protect</c> and <c>rotate-passwords</c>.</summary>
+internal static class SetupCommands
+{
+    public static Command[] Create(CliEnvironment environment) =>
+        [
+            Establish(
+                SetupAction.Create,
+                "Make a protected cluster of hosts that have joined.",
+                "The hosts. The first becomes the primary, and only it may hold data.",
+                environment
+            ),
+            Establish(
+                SetupAction.Protect,
+                "Make an existing cluster protected, while it runs.",
+                "Its hosts, which must have joined. Omit them if the cluster is monitored.",
+                environment
+            ),
+            Rotate(environment),
+        ];
+
+    public static Option<bool> DryRunOption() =>
+        new("--dry-run") { Description = "Check the hosts, show the plan, and change nothing." };
+
+    public static async Task<DatabaseView> EnsureDatabaseAsync(
+        ApiClient api,
+        string cluster,
+        string name,
+        CancellationToken cancellationToken
+    ) =>
+        (
+            await api.PostAsync(
+                $"{SetupFollower.PathOf(cluster)}/databases",
+                new JsonObject { ["name"] = name }.ToJsonString(),
+                cancellationToken
+            )
+        ).Read<DatabaseView>();
+
+    /// <summary>Finds out whether a new replica is a joined host, which needs its settings before its copy.</summary>
+    /// <returns>The name of the cluster's setup and that of the host; null for a server that was set up by hand.</returns>
+    public static async Task<(string Setup, string Host)?> FindUnconfiguredAsync(
+        CommandRun run,
+        string address,
+        string cluster,
+        CancellationToken cancellationToken
+    )
+    {
+        var hosts = await HostCommands.TryListAsync(run, cancellationToken);
+        if (
+            hosts.FirstOrDefault(host =>
+                host.Kind == "database"
+                && address.ToLowerInvariant() is var given
+                && (given == host.Name || given == $"{host.Name}:{host.Port}")
+            )
+            is not { } joined
+        )
+        {
+            return null;
+        }
+
+        var found = await run.Api.GetAsync(ApiClient.Path("v2", "clusters", cluster), cancellationToken);
+        return (found.Json.GetProperty("cluster").GetProperty("alias").GetString()!, joined.Name);
+    }
+
+    private static Command Establish(
+        SetupAction action,
+        string description,
+        string hostsDescription,
+        CliEnvironment environment
+    )
+    {
+        var name = TextArgument.Create("name", "The cluster's name.");
+        var hosts = new Argument<string[]>("hosts")
+        {
+            Description = hostsDescription,
+            Arity = action == SetupAction.Create ? ArgumentArity.OneOrMore : ArgumentArity.ZeroOrMore,
+        };
+        var database = new Option<string>("--database")
+        {
+            Description = "Also create this database with an account of the same name, and print its URL.",
+            HelpName = "name",
+        };
+        var whenTooFew = new Option<string>("--when-too-few")
+        {
+            Description = "With two servers: whether commits block or degrade while one is down. Default: degrade.",
+        };
+        whenTooFew.AcceptOnlyFromAmong("block", "degrade");
+        var dryRun = DryRunOption();
+        return ClientCommand.Create(
+            $"{action}".ToLowerInvariant(),
+            description,
+            environment,
+            [name, hosts, database, whenTooFew, dryRun],
+            async (run, cancellationToken) =>
+            {
+                var cluster = run.Parsed.GetRequiredValue(name);
+                var follower = new SetupFollower(
+                    run,
+                    cluster,
+                    action,
+                    run.Parsed.GetValue(hosts) ?? [],
+                    run.Parsed.GetValue(whenTooFew)
+                );
+                await follower.RunAsync(run.Parsed.GetValue(dryRun), cancellationToken);
+                if (run.Parsed.GetValue(dryRun))
+                {
+                    return;
+                }
+
+                var members = (await HostCommands.TryListAsync(run, cancellationToken))
+                    .Where(host => host.Cluster == cluster)
+                    .ToList();
+                follower.Print(
+                    members.Count(host => host.Kind == "database") > 2
+                        ? $"{cluster} is protected."
+                        : $"{cluster} is ready."
+                );
+                if (run.Parsed.GetValue(database) is { } wanted)
+                {
+                    await ShowUrlAsync(run, await EnsureDatabaseAsync(run.Api, cluster, wanted, cancellationToken));
+                }
+
+                if (!members.Exists(host => host.Kind == "router"))
+                {
+                    follower.Print(
+                        $"Next, on a host with HAProxy: ham4db router add {cluster} --haproxy --manager MANAGER --token TOKEN"
+                    );
+                }
+            }
+        );
+    }
+
+    private static async Task ShowUrlAsync(CommandRun run, DatabaseView database)
+    {
+        var account = $"{database.Scheme}://{database.Name}:{database.Password}";
+        var urls = database
+            .Routers.DefaultIfEmpty("ROUTER:5000")
+            .Select(router => $"{account}@{router}/{database.Name}");
+
+        // With --json, standard output holds one document.
+        await (run.AsJson ? run.Environment.Error : run.Environment.Output).WriteLineAsync(
+            SafeText.Clean($"Applications connect to {string.Join(" or ", urls)}")
+        );
+    }
+
+    private static Command Rotate(CliEnvironment environment)
+    {
+        var name = TextArgument.Create("name", "The cluster's name.");
+        var dryRun = DryRunOption();
+        return ClientCommand.Create(
+            "rotate-passwords",
+            "Replace the passwords of Ham4Db's accounts in a cluster, while it runs.",
+            environment,
+            [name, dryRun],
+            async (run, cancellationToken) =>
+            {
+                var follower = new SetupFollower(run, run.Parsed.GetRequiredValue(name), SetupAction.Rotate, []);
+                await follower.RunAsync(run.Parsed.GetValue(dryRun), cancellationToken);
+                follower.Print(run.Parsed.GetValue(dryRun) ? [] : ["The old passwords no longer work."]);
+            }
+        );
+    }
+}

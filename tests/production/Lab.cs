@@ -1,0 +1,128 @@
+using System.Diagnostics;
+
+namespace Ham4Db.Production.Tests;
+
+/// <summary>Debian hosts with systemd, the packages, and a firewall that opens only the manual's ports.</summary>
+internal sealed class Lab(Supplies supplies, string engine) : IAsyncDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
+
+    private readonly List<string> _hosts = [];
+
+    /// <summary>The last part of each host's address.</summary>
+    public static IReadOnlyDictionary<string, int> Numbers { get; } =
+        new Dictionary<string, int>
+        {
+            ["db1"] = 11,
+            ["db2"] = 12,
+            ["db3"] = 13,
+            ["db4"] = 14,
+            ["m1"] = 21,
+            ["m2"] = 22,
+            ["m3"] = 23,
+            ["lb1"] = 31,
+        };
+
+    public bool IsPostgreSql => engine == "postgresql";
+
+    public int Port => IsPostgreSql ? 5432 : 3306;
+
+    public IReadOnlyList<string> Hosts => _hosts;
+
+    public string[] Command => [Repository.Path("tests", "production", "hosts.sh"), supplies.Folder];
+
+    /// <param name="hosts">Their names say what they are.</param>
+    /// <param name="packages">The directory with Ham4Db's packages, as the hosts see it.</param>
+    public Task AddAsync(IEnumerable<string> hosts, string packages = "/mnt") =>
+        Task.WhenAll(hosts.Select(host => AddAsync(host, packages)));
+
+    public Task InstallAsync(string host, string packages = "/mnt") =>
+        RunAsync(host, $"dpkg -i {packages}/{(IsServer(host) ? "ham4db-agent" : "ham4db")}_*.deb; sync -f /");
+
+    /// <summary>Runs commands that must succeed, and returns what they have printed.</summary>
+    public Task<string> RunAsync(string host, string commands) => ControlAsync("run", host, commands);
+
+    /// <summary>Runs commands that must fail, and returns what they have printed.</summary>
+    public async Task<string> RefusedAsync(string host, string commands)
+    {
+        var run = await TryAsync("run", host, commands);
+        Assert.True(run.Code != 0, $"{commands} succeeded:\n{run.Output}");
+        return run.Output + run.Errors;
+    }
+
+    /// <summary>Runs one statement as the superuser of a host's server.</summary>
+    public Task<string> QueryAsync(string host, string sql) =>
+        RunAsync(
+            host,
+            IsPostgreSql
+                ? $"cd /; runuser -u postgres -- psql -Atq -v ON_ERROR_STOP=1 shop <<'END'\n{sql}\nEND"
+                : $"mariadb -NB shop <<'END'\n{sql}\nEND"
+        );
+
+    /// <summary>Repeats commands until they succeed.</summary>
+    public async Task UntilAsync(string host, string commands)
+    {
+        var waited = Stopwatch.StartNew();
+        while (await TryAsync("run", host, commands) is { Code: not 0 } run)
+        {
+            if (waited.Elapsed > Patience / 2)
+            {
+                Assert.Fail($"In vain: {commands}\n{run.Output}{run.Errors}\n{await DescribeAsync()}");
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(2), TestContext.Current.CancellationToken);
+        }
+    }
+
+    /// <summary>Gives hosts.sh a command that must succeed.</summary>
+    public async Task<string> ControlAsync(params string[] arguments)
+    {
+        var run = await TryAsync(arguments);
+        if (run.Code != 0)
+        {
+            Assert.Fail(
+                $"Exit code {run.Code} of {string.Join(' ', arguments)}\n{run.Output}{run.Errors}\n{await DescribeAsync()}"
+            );
+        }
+
+        return run.Output.Trim();
+    }
+
+    // The test's own cancellation must not leave hosts running.
+    public async ValueTask DisposeAsync()
+    {
+        using var removal = Process.Start(Command[0], [Command[1], "remove"]);
+        await removal.WaitForExitAsync(CancellationToken.None);
+    }
+
+    private static bool IsServer(string host) => host.StartsWith("db", StringComparison.Ordinal);
+
+    private async Task AddAsync(string host, string packages)
+    {
+        _hosts.Add(host);
+        await ControlAsync(
+            "add",
+            host,
+            $"{Numbers[host]}",
+            IsServer(host) ? engine
+                : host == "lb1" ? "haproxy"
+                : ""
+        );
+        await RunAsync(
+            host,
+            $"cat >/etc/nftables.conf <<'END'\n{Manual.FirewallOf(host)}\nEND\nsystemctl enable --quiet --now nftables"
+        );
+        await InstallAsync(host, packages);
+    }
+
+    private Task<ProgramRun> TryAsync(params string[] arguments) =>
+        ProgramRun.OfAsync(Command[0], [Command[1], .. arguments], limit: Patience);
+
+    private async Task<string> DescribeAsync()
+    {
+        const string Report =
+            "echo \"--- $HOSTNAME\"; journalctl -q -n 15 -u ham4db -u ham4db-agent; [ $HOSTNAME != m1 ] || { ham4db status; ham4db recoveries; }";
+        var reports = await Task.WhenAll(_hosts.Select(host => TryAsync("run", host, Report)));
+        return string.Concat(reports.Select(report => report.Output));
+    }
+}

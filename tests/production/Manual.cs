@@ -1,0 +1,64 @@
+using System.Text.RegularExpressions;
+
+namespace Ham4Db.Production.Tests;
+
+/// <summary>The commands and the ports of docs/setup.md, so that the test does what a reader would.</summary>
+internal static partial class Manual
+{
+    private static readonly string[] Lines = Repository.Read("docs", "setup.md").Split('\n');
+
+    private static readonly Dictionary<string, string> Groups = new(StringComparer.OrdinalIgnoreCase)
+    {
+        ["database hosts"] = "10.0.0.10-10.0.0.19",
+        ["managers"] = "10.0.0.20-10.0.0.29",
+        ["routers"] = "10.0.0.30-10.0.0.39",
+        ["every host"] = "10.0.0.10-10.0.0.39",
+        ["applications"] = "10.0.0.1",
+    };
+
+    public static IEnumerable<(string Host, string Command)> Commands =>
+        Lines
+            .SkipWhile(line => line != "```text setup")
+            .Skip(1)
+            .TakeWhile(line => line != "```")
+            .Select(line => line.Split('#', 2, StringSplitOptions.TrimEntries))
+            .Select(parts => (parts[0], parts[1]));
+
+    [GeneratedRegex(@"\d{4,5}", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Ports { get; }
+
+    /// <summary>The rules that let a host receive only what the table of ports lists.</summary>
+    public static string FirewallOf(string host)
+    {
+        var group = host[0] switch
+        {
+            'd' => "Database hosts",
+            'm' => "Managers",
+            _ => "Routers",
+        };
+        var rules = Lines
+            .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
+            .Where(cells => cells is ["", _, _, _, _, ""] && cells[1] == group)
+            .Select(cells =>
+                $"ip saddr {{ {SourcesOf(cells[3])} }} tcp dport {{ {string.Join(", ", Ports.Matches(cells[2]))} }} accept;"
+            );
+        return $$"""
+            flush ruleset
+            table inet filter {
+              chain input {
+                type filter hook input priority 0; policy drop;
+                iif lo accept; ct state established,related accept;
+                {{string.Join(' ', rules)}}
+              }
+            }
+            """;
+    }
+
+    private static string SourcesOf(string text) =>
+        string.Join(
+            ", ",
+            Groups
+                .Where(group => text.Contains(group.Key, StringComparison.OrdinalIgnoreCase))
+                .Select(group => group.Value)
+        );
+}

@@ -1,0 +1,128 @@
+namespace Ham4Db.Production.Tests;
+
+/// <summary>The manual's setup from the packages, and what then happens to it under writes. No test repairs anything.</summary>
+public sealed class ProductionTests(Supplies supplies)
+{
+    private const string Long = "It takes minutes; run ./test.sh --all.";
+
+    public static bool RunsAll => Supplies.RunsAll;
+
+    [Fact]
+    public async Task The_manual_gives_a_protected_cluster_that_survives_a_switchover_and_a_power_failure()
+    {
+        await using var lab = new Lab(supplies, "mariadb");
+        using var shop = new Shop(lab);
+        await lab.AddAsync(Manual.Commands.Select(line => line.Host).Distinct());
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+
+        await shop.SurviveAsync("switchover", () => shop.RunAsync("m2", "ham4db switchover shop --to db2:3306"));
+        await shop.SurviveAsync("power failure", () => FailPrimaryAsync(lab, shop, "off", "on"));
+        Assert.True(Manual.Commands.Count() <= 12);
+    }
+
+    [Theory(Skip = Long, SkipUnless = nameof(RunsAll)), InlineData("mariadb"), InlineData("postgresql")]
+    public async Task No_failure_and_no_routine_task_loses_a_row_or_needs_an_operator(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab);
+        await lab.AddAsync(Lab.Numbers.Keys);
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+
+        await shop.SurviveAsync("switchover", () => shop.RunAsync("m2", $"ham4db switchover shop --to db2:{lab.Port}"));
+        await shop.SurviveAsync("kill -9", () =>
+            lab.RunAsync(
+                "db2",
+                lab.IsPostgreSql
+                    ? "kill -9 $(head -1 /var/lib/postgresql/*/main/postmaster.pid)"
+                    : "kill -9 $(systemctl show -P MainPID mariadb)"
+            )
+        );
+        await shop.SurviveAsync("power failure", () => FailPrimaryAsync(lab, shop, "off", "on"));
+        await shop.SurviveAsync("partition", () => FailPrimaryAsync(lab, shop, "cut", "heal"));
+        await shop.SurviveAsync("power failure of every host", () => FailSiteAsync(lab));
+        await shop.SurviveAsync("certificate renewal", () => RenewAsync(lab, shop));
+        await shop.SurviveAsync("rebuild", async () =>
+            await shop.RunAsync("m1", $"ham4db rebuild {await FindReplicaAsync(shop)}:{lab.Port} --confirm")
+        );
+        await shop.SurviveAsync("password rotation", () => RotateAsync(lab, shop));
+        await shop.SurviveAsync("new replica", () => AddReplicaAsync(lab, shop));
+        await shop.SurviveAsync("removal", () => RemoveAsync(lab, shop));
+    }
+
+    private static async Task<string> FindReplicaAsync(Shop shop)
+    {
+        var primary = await shop.FindPrimaryAsync();
+        return shop.Servers.First(server => server != primary);
+    }
+
+    private static async Task FailPrimaryAsync(Lab lab, Shop shop, string fault, string repair)
+    {
+        var primary = await shop.FindPrimaryAsync();
+        await lab.ControlAsync(fault, primary);
+        await shop.UntilWrittenAsync(DateTimeOffset.UtcNow);
+        await lab.ControlAsync(repair, primary);
+    }
+
+    private static async Task FailSiteAsync(Lab lab)
+    {
+        await lab.ControlAsync(["off", .. lab.Hosts]);
+        await Task.WhenAll(lab.Hosts.Select(host => lab.ControlAsync("on", host)));
+    }
+
+    private static async Task RenewAsync(Lab lab, Shop shop)
+    {
+        foreach (var server in shop.Servers)
+        {
+            await lab.RunAsync(server, "ham4db-agent renew");
+        }
+
+        foreach (var server in shop.Servers)
+        {
+            var served =
+                $"openssl s_client -connect localhost:{lab.Port} -starttls {(lab.IsPostgreSql ? "postgres" : "mysql")} </dev/null 2>/dev/null";
+            await lab.UntilAsync(
+                server,
+                $"[ $({served} | openssl x509 -noout -serial) = $(openssl x509 -noout -serial -in /etc/ham4db/host/host.pem) ]"
+            );
+        }
+    }
+
+    private static async Task RotateAsync(Lab lab, Shop shop)
+    {
+        await shop.RunAsync("m3", "ham4db rotate-passwords shop");
+        var accounts = lab.IsPostgreSql
+            ? "SELECT rolname FROM pg_roles WHERE rolcanlogin"
+            : "SELECT user FROM mysql.user";
+        var names = (await lab.QueryAsync(await shop.FindPrimaryAsync(), accounts)).Split('\n');
+        Assert.Contains("ham4db_manager_b", names);
+        Assert.DoesNotContain(names, name => name.EndsWith("_a", StringComparison.Ordinal));
+    }
+
+    // The store must follow the primary to a server that its address does not name.
+    private static async Task AddReplicaAsync(Lab lab, Shop shop)
+    {
+        await shop.RunAsync("m1", "ham4db token");
+        await shop.RunAsync("db4", "ham4db-agent join m2:3000 --token TOKEN");
+        await shop.RunAsync("m1", "ham4db replica add db4 --cluster shop");
+        shop.Servers.Add("db4");
+        await shop.RunAsync("lb1", Manual.Commands.Single(line => line.Host == "lb1").Command);
+        await shop.RunAsync("m1", $"ham4db switchover shop --to db4:{lab.Port}");
+    }
+
+    // The host is down during its removal, and returns with its old credentials.
+    private static async Task RemoveAsync(Lab lab, Shop shop)
+    {
+        await lab.ControlAsync("off", "db1");
+        await shop.RunAsync("m1", "ham4db hosts remove db1");
+        shop.Servers.Remove("db1");
+        await lab.ControlAsync("on", "db1");
+        await lab.UntilAsync("db1", "journalctl -b -u ham4db-agent | grep 'db1 was removed'");
+        Assert.Contains(
+            "needs a new token",
+            await lab.RefusedAsync("db1", shop.WithTokens("ham4db-agent join m1:3000 --token TOKEN")),
+            StringComparison.Ordinal
+        );
+    }
+}

@@ -1,0 +1,161 @@
+using System.Diagnostics;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Ham4Db.Topologies;
+
+namespace Ham4Db.Production.Tests;
+
+/// <summary>The manual's cluster, and an application that keeps writing to it through HAProxy.</summary>
+internal sealed partial class Shop(Lab lab) : IDisposable
+{
+    private readonly TemporaryFolder _work = new();
+    private readonly Dictionary<string, string> _secrets = [];
+    private Process? _writer;
+
+    public List<string> Servers { get; } = ["db1", "db2", "db3"];
+
+    /// <summary>The password of the account shop.</summary>
+    public string Password
+    {
+        get => _secrets["PASSWORD"];
+        set => _secrets["PASSWORD"] = value;
+    }
+
+    [GeneratedRegex(
+        @"(?<TOKEN>\bhost\.[0-9a-f.]+)|(?<MANAGER>\bmanager\.[0-9a-f.]+)|//shop:(?<PASSWORD>[^@]+)@",
+        RegexOptions.None,
+        matchTimeoutMilliseconds: 1000
+    )]
+    private static partial Regex Secret { get; }
+
+    private string Log => Path.Combine(_work.Path, "acknowledged");
+
+    /// <summary>Runs a command with the tokens that earlier ones have printed.</summary>
+    public async Task<string> RunAsync(string host, string command)
+    {
+        var started = Stopwatch.StartNew();
+        var output = await lab.RunAsync(host, WithTokens(command));
+        Say($"{host}# {command}: {started.Elapsed.TotalSeconds:F1} s");
+        foreach (
+            var group in Secret.Matches(output).SelectMany(match => match.Groups.Values).Where(group => group.Success)
+        )
+        {
+            _secrets[group.Name] = group.Value;
+        }
+
+        return output;
+    }
+
+    public string WithTokens(string command) =>
+        command
+            .Replace("MANAGER-TOKEN", _secrets.GetValueOrDefault("MANAGER"), StringComparison.Ordinal)
+            .Replace("TOKEN", _secrets.GetValueOrDefault("TOKEN"), StringComparison.Ordinal);
+
+    /// <summary>Runs the manual's commands for the hosts that exist.</summary>
+    public async Task FollowManualAsync()
+    {
+        var last = "";
+        foreach (var (host, command) in Manual.Commands.Where(line => lab.Hosts.Contains(line.Host)))
+        {
+            last = await RunAsync(host, command);
+        }
+
+        Assert.EndsWith("Protected.", last, StringComparison.Ordinal);
+    }
+
+    /// <summary>Each row is the time at which its insert began, and is printed once it is acknowledged.</summary>
+    public async Task StartWritingAsync(string address = "10.0.0.31", int port = 5000)
+    {
+        var client = lab.IsPostgreSql
+            ? $"psql -Atq postgresql://shop:{Password}@{address}:{port}/shop -c"
+            : $"mariadb -h {address} -P {port} -u shop -p{Password} shop -e";
+        await lab.ControlAsync("client", $"{client} 'CREATE TABLE IF NOT EXISTS orders (id BIGINT PRIMARY KEY)'");
+        var loop =
+            $"while :; do id=$(date +%s%3N); timeout 15 {client} \"INSERT INTO orders VALUES ($id)\" 2>/dev/null && echo $id; sleep 0.1; done";
+        _writer = await CompanionProcess.StartAsync([.. lab.Command, "client", loop], Log);
+        await UntilWrittenAsync(DateTimeOffset.UtcNow);
+    }
+
+    public async Task<string> FindPrimaryAsync()
+    {
+        using var clusters = JsonDocument.Parse(await lab.RunAsync("m1", "ham4db topology shop --json"));
+        return clusters.RootElement.GetProperty("cluster").GetProperty("name").GetString()!.Split(':')[0];
+    }
+
+    /// <summary>Does something, and then waits without acting until the cluster is whole and has every acknowledged row.</summary>
+    public async Task SurviveAsync(string name, Func<Task> act)
+    {
+        var began = DateTimeOffset.UtcNow;
+        await act();
+        await UntilWrittenAsync(DateTimeOffset.UtcNow);
+        await lab.UntilAsync(
+            "m1",
+            $"status=$(ham4db status); echo \"$status\"; grep -q '{Servers.Count} instances: all healthy' <<<$status; grep -q 'Protected: 1 of 1' <<<$status"
+        );
+        var acknowledged = await ReadAcknowledgedAsync();
+        foreach (var server in Servers)
+        {
+            await UntilCompleteAsync(server, acknowledged);
+        }
+
+        var recent = acknowledged
+            .Where(id => id >= began.ToUnixTimeMilliseconds())
+            .Prepend(began.ToUnixTimeMilliseconds())
+            .ToList();
+        var pause = recent.Zip(recent.Skip(1), (one, next) => next - one).Max();
+        Say(
+            $"{name}: at most {pause / 1000.0:F1} s between acknowledged inserts; {acknowledged.Count} rows on {Servers.Count} servers"
+        );
+    }
+
+    /// <summary>Waits for the acknowledgment of an insert that began after a time.</summary>
+    public async Task UntilWrittenAsync(DateTimeOffset since)
+    {
+        var waited = Stopwatch.StartNew();
+        while ((await ReadAcknowledgedAsync()).LastOrDefault() < since.ToUnixTimeMilliseconds())
+        {
+            if (waited.Elapsed > TimeSpan.FromMinutes(3))
+            {
+                Assert.Fail($"No insert is acknowledged.\n{await lab.RunAsync("m1", "ham4db status || true")}");
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(250), TestContext.Current.CancellationToken);
+        }
+    }
+
+    public void Dispose()
+    {
+        _writer?.Kill(entireProcessTree: true);
+        _writer?.WaitForExit();
+        _writer?.Dispose();
+        _work.Dispose();
+    }
+
+    private static void Say(string text) => TestContext.Current.TestOutputHelper!.WriteLine(text);
+
+    private async Task<List<long>> ReadAcknowledgedAsync()
+    {
+        var lines = await File.ReadAllLinesAsync(Log, TestContext.Current.CancellationToken);
+        return [.. lines.Where(line => line.Length == 13 && line.All(char.IsAsciiDigit)).Select(long.Parse)];
+    }
+
+    // A replica may still be applying the last rows.
+    private async Task UntilCompleteAsync(string server, List<long> acknowledged)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var rows = (await lab.QueryAsync(server, "SELECT id FROM orders")).Split(
+                '\n',
+                StringSplitOptions.RemoveEmptyEntries
+            );
+            var lost = acknowledged.Except(rows.Select(long.Parse)).ToList();
+            if (lost.Count == 0)
+            {
+                return;
+            }
+
+            Assert.True(attempt < 30, $"{server} lacks {lost.Count} acknowledged rows, the first {lost[0]}.");
+            await Task.Delay(TimeSpan.FromSeconds(1), TestContext.Current.CancellationToken);
+        }
+    }
+}
