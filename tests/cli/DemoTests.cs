@@ -18,6 +18,8 @@ public sealed class DemoTests
         var report = JsonDocument.Parse(run.Output).RootElement;
         Assert.True(report.GetProperty("succeeded").GetBoolean());
         Assert.Equal("", report.GetProperty("problem").GetString());
+        Assert.True(report.GetProperty("isProtected").GetBoolean());
+        Assert.True(report.GetProperty("rejoined").GetBoolean());
         Assert.Equal(0, report.GetProperty("lostRows").GetArrayLength());
         Assert.Equal(1, report.GetProperty("mostWritableAtOnce").GetInt32());
         Assert.NotEqual(report.GetProperty("oldPrimary").GetString(), report.GetProperty("newPrimary").GetString());
@@ -100,6 +102,9 @@ public sealed class DemoTests
             (ExitCodes.Ok, Servers + 1),
             (topology.ExitCode, topology.Output.TrimEnd('\n').Split('\n').Length)
         );
+        Assert.Contains("The cluster is protected again.", demo.Output, StringComparison.Ordinal);
+        var status = await CliRun.AskAsync(new Uri(api), "status");
+        Assert.Contains("Protected: 1 of 1 cluster", status.Output, StringComparison.Ordinal);
         Assert.True(demo.Processes.Count > Servers);
         demo.Signal("INT");
 

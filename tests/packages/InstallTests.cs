@@ -115,6 +115,13 @@ public sealed class InstallTests(BuiltPackages packages)
     }
 
     [Fact]
+    public async Task The_demo_runs_without_the_agent_and_says_that_its_cluster_is_not_protected()
+    {
+        var said = await Bash.RunAsync($"{packages.Trees}/ham4db/usr/bin/ham4db demo --once --listen 127.0.0.1:0");
+        Assert.Contains("not protected, because ham4db-agent is not installed", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_tool_is_installed_from_the_folder_and_serves()
     {
         using var home = new TemporaryFolder();

@@ -7,15 +7,24 @@ using Ham4Db.Topologies.PostgreSql;
 
 namespace Ham4Db.Cli.Demo;
 
-/// <summary>Five servers of an engine that replicate from each other, and the agents beside them where the engine needs some.</summary>
+/// <summary>Five servers of an engine that replicate from each other, and their agents.</summary>
 internal sealed class DemoCluster : IAsyncDisposable
 {
     // A primary, two standbys, and one below each of these.
     private static readonly TopologyLayout Layout = new([-1, 0, 0, 1, 2]);
 
+    // A protected cluster needs these, and commits that wait for the longest time that the server allows.
+    private static readonly IReadOnlyList<string> Durable =
+    [
+        "sync-binlog=1",
+        "innodb-flush-log-at-trx-commit=1",
+        $"loose-rpl-semi-sync-master-timeout={uint.MaxValue}",
+        $"loose-rpl-semi-sync-source-timeout={uint.MaxValue}",
+    ];
+
     private readonly IAsyncDisposable _topology;
-    private readonly Func<Uri, Task<IReadOnlyList<Process>>> _startAgents;
-    private IReadOnlyList<Process> _agents = [];
+    private readonly Func<IDatabaseServer, IReadOnlyList<Uri>, Task<IAsyncDisposable>>? _startAgent;
+    private readonly List<IAsyncDisposable> _agents = [];
 
     private DemoCluster(
         DemoEngine engine,
@@ -23,11 +32,11 @@ internal sealed class DemoCluster : IAsyncDisposable
         string version,
         IAsyncDisposable topology,
         IReadOnlyList<IDatabaseServer> servers,
-        Func<Uri, Task<IReadOnlyList<Process>>>? startAgents = null
+        Func<IDatabaseServer, IReadOnlyList<Uri>, Task<IAsyncDisposable>>? startAgent
     )
     {
         (Engine, EngineName, Version, _topology, Servers) = (engine, name, version, topology, servers);
-        _startAgents = startAgents ?? (_ => Task.FromResult<IReadOnlyList<Process>>([]));
+        _startAgent = startAgent;
     }
 
     public DemoEngine Engine { get; }
@@ -59,9 +68,13 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <summary>A server that somebody starts takes no writes before it is told to. PostgreSQL starts in the role that it had, and accepts some until it is fenced.</summary>
     public bool StartsReadOnly => Engine != DemoEngine.PostgreSql;
 
+    public bool IsMySqlFamily => Engine is DemoEngine.MariaDb or DemoEngine.MySql;
+
+    /// <summary>It has the setup of docs/protection.md, so the manager must report it as protected.</summary>
+    public bool IsProtected => IsMySqlFamily && _startAgent is not null;
+
     /// <summary>How a client writes.</summary>
-    public WriterOptions Writing =>
-        Engine is DemoEngine.MariaDb or DemoEngine.MySql ? new WriterOptions() : WriterOptions.PostgreSql;
+    public WriterOptions Writing => IsMySqlFamily ? new WriterOptions() : WriterOptions.PostgreSql;
 
     /// <summary>Makes the configuration one that can watch it.</summary>
     public Func<Ham4DbOptions, Ham4DbOptions> Configure { get; private init; } = options => options;
@@ -103,6 +116,9 @@ internal sealed class DemoCluster : IAsyncDisposable
                     new()
                     {
                         Flavor = engine == DemoEngine.MySql ? ServerFlavor.MySql : ServerFlavor.MariaDb,
+                        ExtraSettings = Enumerable
+                            .Range(0, TopologyLayout.FiveNodes.SourceOf.Count)
+                            .ToDictionary(i => i, _ => Durable),
                         Progress = progress,
                     },
                     cancellationToken
@@ -111,7 +127,19 @@ internal sealed class DemoCluster : IAsyncDisposable
         };
 
     /// <summary>Starts the agents, which look for the app or are looked for by it.</summary>
-    public async Task StartAgentsAsync(Uri app) => _agents = await _startAgents(app);
+    public async Task StartAgentsAsync(IReadOnlyList<Uri> managers, CancellationToken cancellationToken)
+    {
+        if (_startAgent is null)
+        {
+            return;
+        }
+
+        foreach (var server in Servers)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            _agents.Add(await _startAgent(server, managers));
+        }
+    }
 
     public IDatabaseServer ServerAt(string host, int port) =>
         Servers.Single(server => server.Host == host && server.Port == port);
@@ -120,9 +148,7 @@ internal sealed class DemoCluster : IAsyncDisposable
     {
         foreach (var agent in _agents)
         {
-            agent.Kill();
-            await agent.WaitForExitAsync();
-            agent.Dispose();
+            await agent.DisposeAsync();
         }
 
         await _topology.DisposeAsync();
@@ -134,7 +160,10 @@ internal sealed class DemoCluster : IAsyncDisposable
             engine == DemoEngine.MySql ? "MySQL" : "MariaDB",
             topology.Primary.Version.ToString(),
             topology,
-            topology.Servers
+            topology.Servers,
+            AgentExecutable.IsInstalled
+                ? (server, managers) => StartAgentAsync(topology, (DatabaseServer)server, managers)
+                : null
         )
         {
             Configure = options =>
@@ -144,8 +173,28 @@ internal sealed class DemoCluster : IAsyncDisposable
                     MySQLTopologyPassword = topology.ManagerPassword,
                     MySQLReplicationUser = topology.ReplicationUser,
                     MySQLReplicationPassword = topology.ReplicationPassword,
+                    AgentToken = NodeAgent.Token,
+                    DataLossPolicyByCluster = new Dictionary<string, string>(StringComparer.Ordinal)
+                    {
+                        [DemoFleet.FilterOf(topology.Servers)] = "require",
+                    },
                 },
         };
+
+    private static async Task<IAsyncDisposable> StartAgentAsync(
+        Topology topology,
+        DatabaseServer server,
+        IReadOnlyList<Uri> managers
+    )
+    {
+        if (server == topology.Primary)
+        {
+            // The manager verifies that no application account can override read_only.
+            await server.ExecuteAsync($"GRANT SELECT ON mysql.* TO {topology.ManagerUser}");
+        }
+
+        return await MySqlAgent.StartAsync(server, [.. managers]);
+    }
 
     private static DemoCluster ForPostgreSql(PostgreSqlTopology topology) =>
         new(
@@ -154,12 +203,7 @@ internal sealed class DemoCluster : IAsyncDisposable
             $"{topology.Primary.MajorVersion}",
             topology,
             topology.Nodes,
-            async app =>
-                await Task.WhenAll(
-                    topology.Nodes.Select(async node =>
-                        await LaunchAsync(node, await NodeAgent.ConfigureAsync(topology, node, app))
-                    )
-                )
+            (server, managers) => LaunchAsync(server, node => NodeAgent.ConfigureAsync(topology, node, managers))
         )
         {
             Configure = options =>
@@ -181,12 +225,7 @@ internal sealed class DemoCluster : IAsyncDisposable
             $"{topology.Primary.MajorVersion}",
             topology,
             topology.Nodes,
-            async _ =>
-                await Task.WhenAll(
-                    topology.Nodes.Select(async node =>
-                        await LaunchAsync(node, await NodeAgent.ConfigureAsync(topology, node, port))
-                    )
-                )
+            (server, _) => LaunchAsync(server, node => NodeAgent.ConfigureAsync(topology, node, port))
         )
         {
             // What the killed primary alone has was told to nobody.
@@ -200,6 +239,23 @@ internal sealed class DemoCluster : IAsyncDisposable
         };
     }
 
-    private static Task<Process> LaunchAsync(PostgreSqlNode node, string configuration) =>
-        AgentExecutable.StartWithUsAsync(configuration, Path.Combine(node.Folder, "agent.log"));
+    private static async Task<IAsyncDisposable> LaunchAsync(
+        IDatabaseServer server,
+        Func<PostgreSqlNode, Task<string>> configure
+    )
+    {
+        var node = (PostgreSqlNode)server;
+        var log = Path.Combine(node.Folder, "agent.log");
+        return new AgentProcess(await AgentExecutable.StartWithUsAsync(await configure(node), log));
+    }
+
+    private sealed class AgentProcess(Process process) : IAsyncDisposable
+    {
+        public async ValueTask DisposeAsync()
+        {
+            process.Kill();
+            await process.WaitForExitAsync();
+            process.Dispose();
+        }
+    }
 }

@@ -54,8 +54,7 @@ internal sealed class DemoFleet : IAsyncDisposable
                 var cluster = await DemoCluster.StartAsync(engine, progress, cancellationToken);
                 fleet._clusters.Add(cluster);
                 progress.Report("Starting HAProxy");
-                var names = string.Join('|', cluster.Servers.Select(Name));
-                fleet._routers[cluster] = new RouterProgram("haproxy", $"^({names})$");
+                fleet._routers[cluster] = new RouterProgram("haproxy", FilterOf(cluster.Servers));
                 await fleet._routers[cluster].StartAsync(cluster.Servers, progress, cancellationToken);
             }
 
@@ -78,10 +77,12 @@ internal sealed class DemoFleet : IAsyncDisposable
                     cancellationToken
                 );
             }
-            fleet._api = new ApiClient(fleet._managers?.Addresses ?? [fleet._app!.Address], ApiCredentials.None);
+            var managers = fleet._managers?.Addresses ?? [fleet._app!.Address];
+            fleet._api = new ApiClient(managers, ApiCredentials.None);
+            progress.Report("Starting the agents");
             foreach (var cluster in fleet.Clusters)
             {
-                await cluster.StartAgentsAsync(fleet.Address);
+                await cluster.StartAgentsAsync(managers, cancellationToken);
             }
             return fleet;
         }
@@ -99,6 +100,10 @@ internal sealed class DemoFleet : IAsyncDisposable
         address is { } a && server.Host == a.Host && server.Port == a.Port;
 
     public static string Name(IDatabaseServer server) => $"{server.Host}:{server.Port}";
+
+    /// <summary>A cluster filter that matches whichever of these servers is the primary.</summary>
+    public static string FilterOf(IEnumerable<IDatabaseServer> servers) =>
+        $"^({string.Join('|', servers.Select(Name))})$";
 
     public async ValueTask DisposeAsync()
     {

@@ -27,6 +27,9 @@ internal sealed record DemoReport
 
     public string ClusterId { get; init; } = "";
 
+    /// <summary>The manager reported the cluster as protected before the fault, and again after the rejoin.</summary>
+    public bool IsProtected { get; init; }
+
     public string OldPrimary { get; init; } = "";
 
     public string NewPrimary { get; init; } = "";

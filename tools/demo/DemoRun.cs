@@ -15,7 +15,8 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
     private static readonly TimeSpan DiscoveryLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan WriteLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RecoveryLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan RejoinLimit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan RejoinLimit = TimeSpan.FromSeconds(180);
+    private static readonly TimeSpan ProtectionLimit = TimeSpan.FromSeconds(120);
 
     private readonly IDatabaseServer _old = cluster.Primary;
     private readonly DemoWatch _watch = new(fleet.Api, new InstanceAddress(cluster.Seed.Host, cluster.Seed.Port));
@@ -42,6 +43,18 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await DiscoverAsync(cancellationToken);
+        if (cluster.IsProtected)
+        {
+            await WaitForProtectionAsync(cancellationToken);
+            screen.Line(
+                "[green]The cluster is protected: every commit waits for a replica, and a failover loses none.[/]"
+            );
+        }
+        else if (cluster.IsMySqlFamily)
+        {
+            screen.Line("[yellow]The cluster is not protected, because ham4db-agent is not installed.[/]");
+        }
+
         await using var checker = new WritableChecker(cluster.Servers);
         var port = fleet.RouterOf(cluster).Port;
         Report = Report with { Router = $"{RouterProgram.Host}:{port}" };
@@ -85,6 +98,16 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
         await screen.BusyAsync("Waiting for the old primary to rejoin", _ => ReturnAsync(timeline, cancellationToken));
         // Read again: the rejoin is a step of it too.
         timeline.Recovery = await _watch.ReadRecoveryAsync(recovery.Recovery.Uid, cancellationToken);
+        if (cluster.IsProtected && timeline.Recovery.Steps.Any(step => step.Step == "export-lost-transactions"))
+        {
+            timeline.Add(
+                RunClock.Now,
+                "rebuilt",
+                DemoFleet.Name(_old),
+                "it had commits that no client saw acknowledged"
+            );
+        }
+
         var returned = await _watch.ReadAsync(cancellationToken);
         await writer.StopAsync();
         Report = Report with
@@ -101,8 +124,24 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
             $"Through HAProxy, the client went {Milliseconds.Text(writer.Outage.Duration)} without a commit. Failed attempts: {Report.FailedWrites}."
         );
         await VerifyAsync(writer, cancellationToken);
-        Report = Report with { Succeeded = true };
+        if (cluster.IsProtected)
+        {
+            await WaitForProtectionAsync(cancellationToken);
+            screen.Line("[green]The cluster is protected again.[/]");
+        }
+
+        Report = Report with { Succeeded = true, IsProtected = cluster.IsProtected };
     }
+
+    private Task<ClusterDetailModel> WaitForProtectionAsync(CancellationToken cancellationToken) =>
+        screen.BusyAsync("Waiting until the cluster is protected", _ =>
+            _watch.UntilAsync(
+                "the cluster is protected",
+                ProtectionLimit,
+                detail => detail.Cluster.Protection is { IsProtected: true },
+                cancellationToken
+            )
+        );
 
     private async Task DiscoverAsync(CancellationToken cancellationToken)
     {
@@ -124,6 +163,7 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
                 );
             }
         );
+        _watch.Cluster = detail.Cluster.ClusterId;
         Report = Report with { ClusterId = detail.Cluster.ClusterId };
         TopologyView.Show(screen, detail);
     }
@@ -226,11 +266,12 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
     }
 
     // All replicate from where they should, and the old primary too, unless it has transactions that a rejoin would have to throw away.
+    // A protected cluster rebuilds such a primary.
     private bool HasReturned(ClusterDetailModel detail)
     {
-        var isKeptApart = detail.State.Demoted.Any(demoted =>
-            DemoFleet.Matches(_old, demoted.Key) && demoted.IsKeptApart
-        );
+        var isKeptApart =
+            !cluster.IsProtected
+            && detail.State.Demoted.Any(demoted => DemoFleet.Matches(_old, demoted.Key) && demoted.IsKeptApart);
         return (isKeptApart || detail.State.Demoted.Count == 0)
             && detail.Cluster.Primary?.ToString() == Report.NewPrimary
             && detail.Members.All(member =>

@@ -10,18 +10,11 @@ internal sealed class DemoWatch(ApiClient api, InstanceAddress instance)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The cluster's durable id; until it is known, one of its instances.</summary>
-    public string Cluster { get; private set; } = instance.ToString();
+    /// <summary>The cluster's durable id; one of its instances during discovery, which can merge clusters.</summary>
+    public string Cluster { get; set; } = instance.ToString();
 
-    public async Task<ClusterDetailModel> ReadAsync(CancellationToken cancellationToken)
-    {
-        var detail = await api.ReadAsync<ClusterDetailModel>(
-            ApiClient.Path("v2", "clusters", Cluster),
-            cancellationToken
-        );
-        Cluster = detail.Cluster.ClusterId;
-        return detail;
-    }
+    public Task<ClusterDetailModel> ReadAsync(CancellationToken cancellationToken) =>
+        api.ReadAsync<ClusterDetailModel>(ApiClient.Path("v2", "clusters", Cluster), cancellationToken);
 
     /// <summary>Waits until the cluster is as it should be.</summary>
     /// <param name="step">What is waited for, as the end of "did not happen: …".</param>
@@ -118,6 +111,7 @@ internal sealed class DemoWatch(ApiClient api, InstanceAddress instance)
                 $"{m.Key}: {(m.Freshness.IsLastCheckValid ? string.Join(", ", m.Problems) : m.LastCheckError)}."
             );
         var demoted = detail.State.Demoted.Where(d => !string.IsNullOrEmpty(d.Problem)).Select(d => d.Problem!);
+        var lacks = detail.Cluster.Protection?.Lacks.Select(lack => $"{lack.Code}: {lack.Description}") ?? [];
         string[] block = detail.State.Block is { } refused ? [refused.Reason] : [];
         return string.Join(
             ' ',
@@ -128,6 +122,7 @@ internal sealed class DemoWatch(ApiClient api, InstanceAddress instance)
                 .. findings,
                 .. demoted,
                 .. members,
+                .. lacks,
             ]
         );
     }

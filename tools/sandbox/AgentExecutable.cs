@@ -15,6 +15,12 @@ public static class AgentExecutable
         ? ["dotnet", built]
         : ["ham4db-agent"];
 
+    /// <summary>False where only the service's package is installed.</summary>
+    public static bool IsInstalled =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(':')
+            .Any(directory => File.Exists(Path.Combine(directory, Command[0])));
+
     /// <summary>Starts one and returns at once.</summary>
     /// <param name="configuration">Its configuration's file.</param>
     /// <param name="keepsOutput">What it logs is the caller's to read.</param>
