@@ -1,4 +1,4 @@
-# Builds and tests the packages of a tag, and attaches them to a draft release.
+# Builds and tests the packages of a tag, and attaches them and their signed apt repository to a draft release.
 name: Release
 
 on:
@@ -32,8 +32,29 @@ jobs:
           name: packages
           path: artifacts/packages
 
-  release:
+  # A job of its own keeps the key away from the build's and the tests' dependencies.
+  repository:
     needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages
+          path: artifacts/packages
+      - run: packaging/repository.sh artifacts/packages artifacts/apt
+        env:
+          HAM4DB_SIGNING_KEY: ${{ secrets.HAM4DB_SIGNING_KEY }}
+          HAM4DB_SIGNING_PASSPHRASE: ${{ secrets.HAM4DB_SIGNING_PASSPHRASE }}
+      - run: tar -cf "artifacts/ham4db-${GITHUB_REF_NAME#v}-apt.tar" -C artifacts apt
+      - uses: actions/upload-artifact@v5
+        with:
+          name: repository
+          path: artifacts/*-apt.tar
+
+  release:
+    needs: repository
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
@@ -41,7 +62,7 @@ jobs:
     steps:
       - uses: actions/download-artifact@v5
         with:
-          name: packages
+          merge-multiple: true
           path: packages
       - env:
           GH_TOKEN: ${{ github.token }}
