@@ -124,17 +124,16 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
         {
             return null;
         }
-        if (facts is null)
+        // The lists of variables and of status values lie between that row and the channels.
+        var channels = mayWait ? needed - 1 : needed - 2;
+        for (var list = 1; list < channels; list++)
         {
-            values.AddPairs(tables[1]);
+            values.AddPairs(tables[list]);
         }
-        if (hasStatus)
-        {
-            values.AddPairs(tables[facts is null ? 2 : 1]);
-        }
+
         return new FirstRound(
             values,
-            tables[mayWait ? needed - 1 : needed - 2],
+            tables[channels],
             mayWait ? null : tables[needed - 1],
             tables.Count > needed ? tables[needed] : null,
             hasStatus
@@ -191,7 +190,7 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
         }
         if (HasStatus(facts))
         {
-            statements.Add(ProbeStatements.Status);
+            statements.AddRange(ProbeStatements.StatusOf(dialect, facts is null or { HasGalera: true }));
         }
         statements.Add(dialect.ChannelStatus);
         if (!MayWait(facts))

@@ -72,6 +72,16 @@ internal static class ProbeStatements
     public const string DumpConnections =
         "SELECT HOST FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Binlog Dump', 'Binlog Dump GTID')";
 
+    /// <summary>
+    /// The statements for <see cref="Status"/>. Without LIKE, MariaDB also counts its grants, and so waits behind an
+    /// account statement whose commit is not acknowledged.
+    /// </summary>
+    public static string[] StatusOf(MySqlDialect dialect, bool mayHaveGalera)
+    {
+        string[] patterns = mayHaveGalera ? ["Rpl_s%", "Uptime", "wsrep%"] : ["Rpl_s%", "Uptime"];
+        return dialect.IsMariaDb ? [.. patterns.Select(pattern => $"SHOW GLOBAL STATUS LIKE '{pattern}'")] : [Status];
+    }
+
     /// <summary>One row of variables that are sure to exist: those of the dialect and those that were learned.</summary>
     public static string Variables(MySqlDialect dialect, IReadOnlyList<string> learned) =>
         "SELECT "

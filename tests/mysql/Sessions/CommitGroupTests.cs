@@ -59,6 +59,22 @@ public sealed class CommitGroupTests
         await Task.WhenAll(waiting, queued);
     }
 
+    [Fact]
+    public async Task A_probe_sees_an_account_statement_that_waits_for_its_acknowledgment()
+    {
+        await using var lab = await Lab.StartAsync(Flavor.MariaDb, servers: 2);
+        await lab.ProbeAsync(lab.Primary);
+        await lab.Replica.ExecuteAsync("STOP SLAVE", Token);
+        var waiting = lab.Primary.ExecuteAsync("CREATE USER reports", Token);
+        await WaitForStateAsync(lab, "Waiting for semi-sync ACK%");
+
+        var outcome = await lab.Engine.ProbeAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token);
+
+        await lab.Replica.ExecuteAsync("START SLAVE", Token);
+        await waiting;
+        Assert.NotNull(outcome.Snapshot?.SemiSync.WaitingCommit);
+    }
+
     private static Task WaitForStateAsync(Lab lab, string state)
     {
         var count = $"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE LIKE '{state}'";
