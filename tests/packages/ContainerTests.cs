@@ -21,8 +21,10 @@ public sealed class ContainerTests
         );
         var address = $"127.0.0.1:{FreePorts.Choose()}";
         var ham4db = $"podman exec --env HAM4DB_API=http://{address} manager ham4db";
+        // Podman would raise these limits, which a confined machine does not allow.
         var start = $"""
             podman run --detach --name manager --pull never --network host --cap-drop all --read-only \
+              --ulimit nofile=$(ulimit -Hn) --ulimit nproc=$(ulimit -Hu | sed s/unlimited/-1/) \
               --volume data:/var/lib/ham4db --volume {work.Path}/ham4db.conf.json:/etc/ham4db.conf.json:ro \
               --env Ham4Db__ListenAddress={address} localhost/ham4db
             """;

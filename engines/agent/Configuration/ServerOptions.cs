@@ -4,7 +4,8 @@ namespace Ham4Db.OpenGaussAgent.Configuration;
 internal sealed record ServerOptions
 {
     /// <summary>Base addresses; every one is told.</summary>
-    public IReadOnlyList<Uri> Addresses { get; init; } = [];
+    /// <remarks>On a joined host, the managers replace the list while the agent runs.</remarks>
+    public IReadOnlyList<Uri> Addresses { get; set; } = [];
 
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(10);
 

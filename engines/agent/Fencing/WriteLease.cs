@@ -91,8 +91,8 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
                 return
                 [
                     .. _answers
-                        .Values.Where(answer => IsCurrent(answer.AskedAt))
-                        .Select(answer => answer.Terms)
+                        .Where(answer => IsCurrent(answer.Value.AskedAt) && !IsRemoved(answer.Key))
+                        .Select(answer => answer.Value.Terms)
                         .OfType<LeaseTerms>(),
                 ];
             }
@@ -217,6 +217,9 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
 
     private IEnumerable<LeaseReplica> Listings(string name) =>
         Grants.SelectMany(terms => terms.Replicas ?? []).Where(replica => replica.Name == name);
+
+    // Its last grant must not stand in for that of a manager that remains.
+    private bool IsRemoved(Uri manager) => options.HostFolder.Length > 0 && !options.Server.Addresses.Contains(manager);
 
     private bool IsCurrent(long askedAt) => time.GetElapsedTime(askedAt) < options.Fencing.Lease;
 }

@@ -102,7 +102,7 @@ internal static partial class Log
     [LoggerMessage(51, LogLevel.Warning, "{File} is damaged and is ignored. A manager may repeat its operation.")]
     public static partial void DamagedOperation(ILogger logger, string file);
 
-    [LoggerMessage(60, LogLevel.Information, "The managers have sent new settings. The agent restarts to apply them.")]
+    [LoggerMessage(60, LogLevel.Information, "The managers have sent new accounts. The agent restarts to use them.")]
     public static partial void RestartsForSettings(ILogger logger);
 
     [LoggerMessage(61, LogLevel.Warning, "This host's settings and certificate may be outdated: {Message}")]

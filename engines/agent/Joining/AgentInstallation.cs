@@ -1,26 +1,8 @@
-using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Google.Protobuf;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.MySql;
 using Ham4Db.OpenGaussAgent.PostgreSql;
-using Ham4Db.OpenGaussAgent.Protocol;
-using MySqlConnector;
 
 namespace Ham4Db.OpenGaussAgent.Joining;
 
@@ -134,7 +116,7 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             database["Socket"] = server.Socket;
             database["StartCommand"] = $"{Program}, server, start";
             database["StopCommand"] = $"{Program}, server, stop";
-            database["WorkFolder"] = WorkFolder;
+            database[nameof(WorkFolder)] = WorkFolder;
         }
         else
         {
@@ -179,12 +161,9 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             ? new AgentOptions().StateFolder
             : server.DataFolder.TrimEnd('/') + ".ham4db";
 
-    // Debian's PostgreSQL reads its packaged key through the group ssl-cert, and openGauss finds its libraries through variables.
+    // openGauss finds its libraries through the variables of its account.
     private string Account()
     {
-        var groups = File.ReadLines($"/proc/{server.Pid}/status")
-            .First(line => line.StartsWith("Groups:", StringComparison.Ordinal))["Groups:".Length..]
-            .Trim();
         var variables = server
             .ReadProcessFile("environ")
             .Where(variable =>
@@ -193,8 +172,8 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
                 && !variable.Any(letter => letter is '"' or '\\' or '%' or '\n')
             )
             .Select(variable => $"Environment=\"{variable}\"\n");
-        var supplementary = groups.Length > 0 ? $"SupplementaryGroups={groups}\n" : "";
-        return $"# Written by 'ham4db-agent join'.\n[Service]\nUser={user}\nGroup={group}\n{supplementary}{string.Concat(variables)}";
+
+        return $"# Written by 'ham4db-agent join'.\n[Service]\nUser={user}\nGroup={group}\n{string.Concat(variables)}";
     }
 
     private string HelperSocket() =>

@@ -1,26 +1,8 @@
-using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Google.Protobuf;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.MySql;
 using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
-using MySqlConnector;
 
 namespace Ham4Db.OpenGaussAgent.Joining;
 
@@ -41,7 +23,7 @@ internal sealed class HostFiles(string folder)
     /// <summary>It exists while the server has not loaded the present certificate.</summary>
     public string ReloadMark => Path.Combine(folder, "reload");
 
-    /// <summary>It is written after an empty PostgreSQL server was stopped for its copy.</summary>
+    /// <summary>It is written after a PostgreSQL server whose data may be replaced was stopped for its copy.</summary>
     public string EmptyMark => Path.Combine(folder, "empty");
 
     /// <summary>The content of <see cref="Settings"/> for a manager's answer.</summary>

@@ -1,26 +1,9 @@
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Google.Protobuf;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.MySql;
-using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
-using MySqlConnector;
 
 namespace Ham4Db.OpenGaussAgent.Joining;
 
@@ -32,8 +15,9 @@ internal sealed class HostSync(AgentOptions options) : IDisposable
     private readonly SemaphoreSlim _turn = new(1);
     private Uri? _preferred;
 
-    /// <summary>Whether the stored settings are those that this process was started with.</summary>
-    public bool IsCurrent => File.Exists(_files.Settings) && File.ReadAllText(_files.Settings) == options.HostSettings;
+    /// <summary>Whether the stored accounts are those that this process was started with.</summary>
+    public bool IsCurrent =>
+        JsonNode.DeepEquals(AccountsIn(File.ReadAllText(_files.Settings)), AccountsIn(options.HostSettings));
 
     /// <param name="renews">Requests a new certificate even if none is due.</param>
     /// <param name="cancellationToken">Gives up.</param>
@@ -59,6 +43,8 @@ internal sealed class HostSync(AgentOptions options) : IDisposable
             client.Dispose();
         }
     }
+
+    private static JsonNode? AccountsIn(string settings) => JsonNode.Parse(settings)?["Database"];
 
     private string ReadExpiry()
     {
@@ -104,8 +90,9 @@ internal sealed class HostSync(AgentOptions options) : IDisposable
             HostFiles.Update(_files.PassFile, HostFiles.PassFileFor(answer));
         }
 
-        if (answer["managers"] is JsonArray { Count: > 0 })
+        if (JoinClient.TextsOf(answer["managers"]) is [_, ..] managers)
         {
+            options.Server.Addresses = managers.ConvertAll(manager => new Uri(manager));
             HostFiles.Update(_files.Settings, _files.SettingsFor(answer, options.Database.Engine));
         }
 

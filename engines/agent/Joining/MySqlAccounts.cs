@@ -1,26 +1,6 @@
-using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Google.Protobuf;
-using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.MySql;
-using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
-using MySqlConnector;
 
 namespace Ham4Db.OpenGaussAgent.Joining;
 
@@ -45,19 +25,19 @@ internal static class MySqlAccounts
         var definer = version >= new Version(8, 2) ? "SET_ANY_DEFINER" : "SET_USER_ID";
         return
         [
-            .. Create(manager, request.Manager, tls),
+            .. Create(manager, Identify(request.Manager, isMariaDb) + tls),
             $"GRANT {(isMariaDb ? MariaDbManager : $"{MySqlManager}, {definer}")} ON *.* TO {manager}",
             $"GRANT SELECT ON mysql.* TO {manager}",
             $"GRANT SELECT ON performance_schema.* TO {manager}",
             .. AddAgent(request, isMariaDb),
-            .. Create(replica, request.Replica, tls),
+            .. Create(replica, Identify(request.Replica, isMariaDb) + tls),
             $"GRANT REPLICATION SLAVE ON *.* TO {replica}",
         ];
     }
 
     public static IEnumerable<string> AddAgent(SetupRequest request, bool isMariaDb) =>
         [
-            .. Create(AgentOf(request, isMariaDb), request.Agent, ""),
+            .. Create(AgentOf(request, isMariaDb), Identify(request.Agent, isMariaDb)),
             $"GRANT {(isMariaDb ? MariaDbAgent : MySqlAgent)} ON *.* TO {AgentOf(request, isMariaDb)}",
         ];
 
@@ -66,10 +46,10 @@ internal static class MySqlAccounts
             $"DROP USER IF EXISTS '{request.Manager.User}'@'%', {AgentOf(request, isMariaDb)}, '{request.Replica.User}'@'%'",
         ];
 
-    public static IEnumerable<string> AddDatabase(SetupRequest request) =>
+    public static IEnumerable<string> AddDatabase(SetupRequest request, bool isMariaDb) =>
         [
             $"CREATE DATABASE IF NOT EXISTS `{request.Database}`",
-            $"CREATE USER IF NOT EXISTS '{request.Owner.User}'@'%' IDENTIFIED BY '{request.Owner.Password}'",
+            $"CREATE USER IF NOT EXISTS '{request.Owner.User}'@'%' {Identify(request.Owner, isMariaDb)}",
             $"GRANT ALL ON `{request.Database.Replace("_", @"\_", StringComparison.Ordinal)}`.* TO '{request.Owner.User}'@'%'",
         ];
 
@@ -77,9 +57,17 @@ internal static class MySqlAccounts
     private static string AgentOf(SetupRequest request, bool isMariaDb) =>
         $"'{request.Agent.User}'@'{(isMariaDb ? "localhost" : "%")}'";
 
-    private static string[] Create(string account, Login login, string tls) =>
-        [
-            $"CREATE USER IF NOT EXISTS {account} IDENTIFIED BY '{login.Password}'{tls}",
-            $"ALTER USER {account} IDENTIFIED BY '{login.Password}'{tls}",
-        ];
+    private static string[] Create(string account, string options) =>
+        [$"CREATE USER IF NOT EXISTS {account} {options}", $"ALTER USER {account} {options}"];
+
+    // Unlike MySQL, MariaDB writes such a statement to its binary log unchanged, so it gets the password's hash.
+    private static string Identify(Login login, bool isMariaDb)
+    {
+#pragma warning disable CA5350 // mysql_native_password is defined by this hash.
+        var hash = SHA1.HashData(SHA1.HashData(Encoding.UTF8.GetBytes(login.Password)));
+#pragma warning restore CA5350
+        return isMariaDb
+            ? $"IDENTIFIED BY PASSWORD '*{Convert.ToHexString(hash)}'"
+            : $"IDENTIFIED BY '{login.Password}'";
+    }
 }

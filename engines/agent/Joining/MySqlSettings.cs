@@ -1,26 +1,7 @@
-using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Google.Protobuf;
-using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.MySql;
-using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
-using MySqlConnector;
 
 namespace Ham4Db.OpenGaussAgent.Joining;
 
@@ -48,6 +29,31 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
     // MySQL has no infinite timeout. This is its highest, 49 days.
     private const string Forever = "4294967295";
 
+    // Applications break on a new primary that differs in these.
+    private static readonly string[] Inherited =
+    [
+        "sql_mode",
+        "character_set_server",
+        "collation_server",
+        "time_zone",
+        "tx_isolation",
+        "transaction_isolation",
+        "explicit_defaults_for_timestamp",
+        "max_connections",
+        "max_allowed_packet",
+    ];
+
+    private static readonly string[] Fixed = ["lower_case_table_names", "innodb_page_size"];
+
+    public SharedSettings Shared =>
+        new()
+        {
+            Inherited = { Inherited.Where(running.ContainsKey).ToDictionary(name => name, name => running[name]) },
+            Fixed = { Fixed.Where(running.ContainsKey).ToDictionary(name => name, name => running[name]) },
+        };
+
+    public bool IsInstalled => running.GetValueOrDefault("ssl_cert") == Files.Certificate;
+
     public bool IsMariaDb => running["version"].Contains("MariaDB", StringComparison.Ordinal);
 
     /// <summary>The settings that the running server lacks.</summary>
@@ -60,7 +66,7 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
         || running.ContainsKey("rpl_semi_sync_slave_enabled");
 
     private IEnumerable<MySqlSetting> All =>
-        Common.Concat(IsMariaDb ? MariaDb : MySql).Concat(installs ? Identity : []);
+        Common.Concat(IsMariaDb ? MariaDb : MySql).Concat(installs || IsInstalled ? Identity : []);
 
     private IEnumerable<MySqlSetting> Common =>
         [
@@ -82,6 +88,8 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
             new("read_only", "ON", SettingUse.AtStart),
             new("log_slave_updates", "ON", SettingUse.Restart),
             new("gtid_strict_mode", "ON", SettingUse.Online),
+            new("sync_master_info", "1", SettingUse.Online),
+            new("sync_relay_log_info", "1", SettingUse.Online),
             new("slave_net_timeout", "4", SettingUse.AtStart),
             new("rpl_semi_sync_slave_kill_conn_timeout", "1", SettingUse.Online),
             new("rpl_semi_sync_master_enabled", "OFF", SettingUse.AtStart),
@@ -138,6 +146,27 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
             "",
         ];
         return string.Join('\n', lines);
+    }
+
+    /// <summary>The option file that gives a new replica the primary's settings. Anything unknown is left out, because root writes it.</summary>
+    public static string ToOptionFile(SharedSettings primary)
+    {
+        var lines = primary
+            .Inherited.Where(setting =>
+                Inherited.Contains(setting.Key)
+                && setting.Value.All(letter => char.IsAsciiLetterOrDigit(letter) || "_,+-:/".Contains(letter))
+            )
+            .OrderBy(setting => setting.Key, StringComparer.Ordinal)
+            .Select(setting => $"{OptionOf(setting.Key)} = \"{setting.Value}\"\n");
+        return $"# What the primary had when this server was added. Ham4Db does not change this file again.\n[mysqld]\n{string.Concat(lines)}";
+
+        static string OptionOf(string variable) =>
+            variable switch
+            {
+                "time_zone" => "default_time_zone",
+                "tx_isolation" => "transaction_isolation",
+                _ => variable,
+            };
     }
 
     public bool CanSetOnline(MySqlSetting setting) =>

@@ -1,24 +1,5 @@
-using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Google.Protobuf;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
 using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.MySql;
-using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
 using MySqlConnector;
 
@@ -49,6 +30,7 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
             case SetupStep.SetupSurvey:
                 return await SurveyAsync(request, running, settings, version);
             case SetupStep.SetupConfigure:
+                await ReloadCertificateAsync(settings);
                 await ConfigureAsync(request.Installs, request.Restarts, settings);
                 break;
             case SetupStep.SetupAwaitCopy:
@@ -59,13 +41,13 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
                 break;
             case SetupStep.SetupDropAccounts:
                 await WriteAsync(running, MySqlAccounts.Drop(request, settings.IsMariaDb));
+                await DisconnectAsync(request.Replica.User);
                 break;
             case SetupStep.SetupAddDatabase:
-                await WriteAsync(running, MySqlAccounts.AddDatabase(request));
+                await WriteAsync(running, MySqlAccounts.AddDatabase(request, settings.IsMariaDb));
                 break;
-            case SetupStep.SetupReloadCertificate
-                when running.GetValueOrDefault("ssl_cert") == new HostFiles(AuthorityPin.HostFolder).Certificate:
-                await host.QueryAsync(settings.IsMariaDb ? "FLUSH LOCAL SSL" : "ALTER INSTANCE RELOAD TLS");
+            case SetupStep.SetupReloadCertificate:
+                await ReloadCertificateAsync(settings);
                 break;
         }
 
@@ -91,14 +73,18 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
     )
     {
         var missing = settings.Missing.ToList();
+        var sources = await ReadSourcesAsync(settings.IsMariaDb);
         var answer = new SetupAnswer
         {
             Version = version.ToString(2),
             HoldsData = await HoldsDataAsync(),
-            IsReplica = await IsReplicaAsync(settings.IsMariaDb),
+            IsReplica = sources.Count > 0,
+            Sources = { sources },
             IsWritable = running["read_only"] == "OFF",
             Accounts = { (await host.QueryAsync("SELECT DISTINCT User FROM mysql.user")).Select(row => row[0]) },
             Changes = { missing.Select(setting => $"{setting.Name}={setting.Value}") },
+            Shared = settings.Shared,
+            IsInstalled = settings.IsInstalled,
             NeedsRestart = !settings.CanCopy || !missing.TrueForAll(settings.CanSetOnline),
         };
         if (!File.Exists(host.OptionFile))
@@ -128,10 +114,21 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         return answer;
     }
 
+    private async Task ReloadCertificateAsync(MySqlSettings settings)
+    {
+        if (settings.IsInstalled)
+        {
+            await host.QueryAsync(settings.IsMariaDb ? "FLUSH LOCAL SSL" : "ALTER INSTANCE RELOAD TLS");
+        }
+    }
+
     private async Task<bool> HoldsDataAsync() => await host.QueryAsync(CountData) is not [["0"]];
 
-    private async Task<bool> IsReplicaAsync(bool isMariaDb) =>
-        (await host.QueryAsync(isMariaDb ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS")).Count > 0;
+    private async Task<List<string>> ReadSourcesAsync(bool isMariaDb)
+    {
+        var (statement, hostColumn) = isMariaDb ? ("SHOW ALL SLAVES STATUS", 3) : ("SHOW REPLICA STATUS", 1);
+        return [.. (await host.QueryAsync(statement)).Select(row => row[hostColumn])];
+    }
 
     // root overrides read_only, and a write anywhere but on the primary would make that server diverge.
     private async Task WriteAsync(Dictionary<string, string> running, IEnumerable<string> statements)
@@ -144,9 +141,28 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         await host.QueryAsync(string.Join("; ", statements));
     }
 
+    // A removed server keeps replicating over its open connection, although its account is gone.
+    private async Task DisconnectAsync(string user)
+    {
+        foreach (
+            var row in await host.QueryAsync($"SELECT ID FROM information_schema.PROCESSLIST WHERE USER = '{user}'")
+        )
+        {
+            try
+            {
+                await host.QueryAsync($"KILL {row[0]}");
+            }
+            catch (ActionFailedException exception)
+                when (exception.InnerException is MySqlException { ErrorCode: MySqlErrorCode.NoSuchThread })
+            {
+                // It has just ended.
+            }
+        }
+    }
+
     private async Task AwaitCopyAsync(SetupRequest request, Dictionary<string, string> running, MySqlSettings settings)
     {
-        if (await HoldsDataAsync() || await IsReplicaAsync(settings.IsMariaDb))
+        if (!request.Confirmed && (await HoldsDataAsync() || await ReadSourcesAsync(settings.IsMariaDb) is not []))
         {
             throw new ActionFailedException("The server holds data or replicates, so it was not changed.");
         }
@@ -161,6 +177,14 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
             )
         );
         await ConfigureAsync(installs: true, restarts: true, settings);
+
+        // These take effect on the copy, which has the primary's named time zones.
+        var inherited = Path.Combine(Path.GetDirectoryName(host.OptionFile)!, "zy-ham4db-inherited.cnf");
+        await SystemSetup.WriteAsync(
+            inherited,
+            MySqlSettings.ToOptionFile(request.Shared ?? new()),
+            SystemSetup.ForAll
+        );
     }
 
     private async Task ConfigureAsync(bool installs, bool restarts, MySqlSettings settings)

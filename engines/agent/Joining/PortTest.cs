@@ -1,31 +1,11 @@
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Google.Protobuf;
-using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.MySql;
-using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
-using MySqlConnector;
 
 namespace Ham4Db.OpenGaussAgent.Joining;
 
 /// <summary>Tests the connections between hosts before their servers listen for them.</summary>
-internal sealed class PortTest(AgentOptions options, TimeProvider time) : IDisposable
+internal sealed class PortTest(TimeProvider time) : IDisposable
 {
     private const int MostTargets = 200;
 
@@ -42,12 +22,6 @@ internal sealed class PortTest(AgentOptions options, TimeProvider time) : IDispo
         lock (_lock)
         {
             Close();
-
-            // A server that is down could start now, and would find its port taken.
-            if (!Postmaster.Read(options.Database).Process.Alive)
-            {
-                return;
-            }
 
             var addresses = System
                 .Net.NetworkInformation.NetworkInterface.GetAllNetworkInterfaces()

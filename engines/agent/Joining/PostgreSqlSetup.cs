@@ -1,26 +1,10 @@
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Google.Protobuf;
-using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
 using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.MySql;
 using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
-using MySqlConnector;
 
 namespace Ham4Db.OpenGaussAgent.Joining;
 
@@ -39,6 +23,23 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
         SELECT EXISTS (SELECT FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1'))
             OR EXISTS (SELECT FROM pg_class WHERE oid >= 16384) OR EXISTS (SELECT FROM pg_roles WHERE oid >= 16384)
         """;
+
+    // A standby cannot replay with lower limits, and applications break on a new primary that differs in the rest.
+    private static readonly string[] Inherited =
+    [
+        "max_connections",
+        "max_worker_processes",
+        "max_wal_senders",
+        "max_prepared_transactions",
+        "max_locks_per_transaction",
+        "max_replication_slots",
+        "wal_level",
+        "track_commit_timestamp",
+        "TimeZone",
+        "DateStyle",
+        "default_transaction_isolation",
+        "standard_conforming_strings",
+    ];
 
     private readonly PostgreSqlServer _server = new(options, programs);
     private readonly HostFiles _files = new(options.HostFolder);
@@ -60,7 +61,7 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
         );
         switch (request.Step)
         {
-            case SetupStep.SetupSurvey or SetupStep.SetupAwaitCopy when IsStoppedEmpty:
+            case SetupStep.SetupSurvey when IsStoppedEmpty:
                 return new() { Version = $"{version}" };
             case SetupStep.SetupSurvey:
                 return await SurveyAsync(request, version);
@@ -87,6 +88,26 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
         return new();
     }
 
+    // Debian keeps these files outside the data directory, so a base backup does not bring them.
+    private static void Inherit(string path, IEnumerable<string> lines)
+    {
+        var kept = $"{path}.before-ham4db";
+        if (!File.Exists(kept))
+        {
+            File.Copy(path, kept);
+        }
+
+        Replace(
+            path,
+            string.Concat(
+                lines.Prepend("# What the primary had when this server was added.").Select(line => line + "\n")
+            )
+        );
+    }
+
+    private static void Replace(string path, string text) =>
+        DurableFile.Write(path, Encoding.UTF8.GetBytes(text), File.GetUnixFileMode(path));
+
     private async Task<SetupAnswer> SurveyAsync(SetupRequest request, int version)
     {
         if (version < OldestVersion)
@@ -108,11 +129,19 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
             Version = $"{version}",
             HoldsData = await QueryAsync(HoldsData) is not ["f"],
             IsReplica = isReplica,
+            Sources = { await QueryAsync("SELECT sender_host FROM pg_stat_wal_receiver") },
+            IsInstalled = running["ssl_cert_file"].Value == _files.Certificate,
             IsWritable = !isReplica && running["default_transaction_read_only"].Value == "off",
             CommitsWait = !isReplica && running["synchronous_standby_names"].Value.Length > 0,
             Accounts = { await QueryAsync("SELECT rolname FROM pg_roles") },
             Changes = { missing.Select(setting => $"{setting.Name}={setting.Value}"), "Ham4Db's lines in pg_hba.conf" },
             NeedsRestart = missing.Exists(setting => running[setting.Name].NeedsRestart),
+            Shared = new()
+            {
+                Inherited = { Inherited.ToDictionary(name => name, name => running[name].Value) },
+                AccessRules = { AccessRules.RulesIn(await File.ReadAllTextAsync(running["hba_file"].Value)) },
+                UserMaps = { AccessRules.RulesIn(await File.ReadAllTextAsync(running["ident_file"].Value)) },
+            },
         };
     }
 
@@ -137,7 +166,10 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
 
         // Debian calls every server "15/main", and commits wait for standbys by name.
         var isUnnamed = running["cluster_name"].Value is "" || running["cluster_name"].Value.Contains('/');
-        if (request.Installs || (isUnnamed && !request.KeepsName))
+        var streamsByName =
+            running["primary_conninfo"].Value is { Length: > 0 } source
+            && !source.Contains("application_name", StringComparison.Ordinal);
+        if (request.Installs || (isUnnamed && !(request.KeepsName && streamsByName)))
         {
             wanted.Add(("cluster_name", options.NodeName));
         }
@@ -152,6 +184,8 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
             ]);
         }
 
+        var inherited = request.Shared?.Inherited.Where(setting => Inherited.Contains(setting.Key)) ?? [];
+        wanted.AddRange(inherited.Select(setting => (setting.Key, setting.Value)));
         return wanted.FindAll(setting => running[setting.Name].Value != setting.Value);
     }
 
@@ -160,8 +194,13 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
         var running = await ReadSettingsAsync();
         var missing = FindMissing(request, running);
         var rules = running["hba_file"].Value;
-        var admitting = PostgreSqlAccounts.Admit(await File.ReadAllTextAsync(rules), request.Installs);
-        DurableFile.Write(rules, Encoding.UTF8.GetBytes(admitting), File.GetUnixFileMode(rules));
+        if (request.Shared is { AccessRules.Count: > 0 } primary)
+        {
+            Inherit(rules, primary.AccessRules);
+            Inherit(running["ident_file"].Value, primary.UserMaps);
+        }
+
+        Replace(rules, AccessRules.Admit(await File.ReadAllTextAsync(rules), request.Installs));
         await QueryAsync([
             .. missing.Select(setting => $"ALTER SYSTEM SET {setting.Name} = {PostgreSqlServer.Quote(setting.Value)}"),
             "SELECT pg_reload_conf()",
@@ -177,7 +216,13 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
 
     private async Task AwaitCopyAsync(SetupRequest request)
     {
-        if (await QueryAsync(HoldsData) is not ["f"] || await QueryAsync("SELECT pg_is_in_recovery()") is not ["f"])
+        if (IsStoppedEmpty)
+        {
+            await _server.StartAsync(progress: null, CancellationToken.None);
+        }
+
+        var isEmpty = await QueryAsync(HoldsData) is ["f"] && await QueryAsync("SELECT pg_is_in_recovery()") is ["f"];
+        if (!isEmpty && !request.Confirmed)
         {
             throw new ActionFailedException("The server holds data or replicates, so it was not changed.");
         }

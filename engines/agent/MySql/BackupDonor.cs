@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Ham4Db.OpenGaussAgent.Access;
 using Ham4Db.OpenGaussAgent.Commands;

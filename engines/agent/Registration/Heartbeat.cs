@@ -39,7 +39,30 @@ internal sealed class Heartbeat(
         // Not before the ports are known.
         await Task.Yield();
         using var client = NewClient();
-        await Task.WhenAll(options.Server.Addresses.Select(server => TellAsync(client, server, stoppingToken)));
+        await (
+            options.HostFolder.Length > 0
+                ? FollowManagersAsync(client, stoppingToken)
+                : Task.WhenAll(options.Server.Addresses.Select(server => TellAsync(client, server, stoppingToken)))
+        );
+    }
+
+    // The managers of a joined host come and go while it runs.
+    private async Task FollowManagersAsync(HttpClient client, CancellationToken cancellationToken)
+    {
+        Dictionary<Uri, Task> telling = [];
+        while (true)
+        {
+            foreach (
+                var server in options.Server.Addresses.Where(server =>
+                    telling.GetValueOrDefault(server) is not { IsCompleted: false }
+                )
+            )
+            {
+                telling[server] = TellAsync(client, server, cancellationToken);
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
+        }
     }
 
     private async Task TellAsync(HttpClient client, Uri server, CancellationToken cancellationToken)
@@ -73,7 +96,7 @@ internal sealed class Heartbeat(
             {
                 timer.Period = period;
             }
-        } while (await timer.WaitForNextTickAsync(cancellationToken));
+        } while (await timer.WaitForNextTickAsync(cancellationToken) && options.Server.Addresses.Contains(server));
     }
 
     // The first Ham4DB knows no v2, and what one of the two is refused must not keep the other from being told.

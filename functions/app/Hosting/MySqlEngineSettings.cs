@@ -1,4 +1,3 @@
-using Ham4Db.Core.Model;
 using Ham4Db.Engines.MySql;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Hosts;

@@ -1,37 +1,10 @@
-using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Text.RegularExpressions;
-using Ham4Db.Agents;
-using Ham4Db.Core.Model;
-using Ham4Db.Core.Planning;
-using Ham4Db.Core.Ports;
-using Ham4Db.Core.Protection;
-using Ham4Db.Core.Rebuilding;
-using Ham4Db.Core.Reconciliation;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Readiness;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Rebuilding;
-using Ham4Db.Functions.RollingRestarts;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.State.Setup;
 using Ham4Db.Functions.Store;
-using Ham4Db.OpenGaussAgent.Protocol;
 using Ham4Db.Storage;
-using Microsoft.Azure.Functions.Worker;
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Client;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Ham4Db.Functions.Setup;
 
@@ -40,7 +13,8 @@ internal sealed partial class Enrollment(
     FleetStore store,
     Ham4DbOptions options,
     TimeProvider time,
-    ILogger<Enrollment> logger
+    ILogger<Enrollment> logger,
+    IHostApplicationLifetime? lifetime = null
 ) : BackgroundService, IHostedLifecycleService
 {
     /// <summary>Every manager that has its store knows of a change after this time.</summary>
@@ -70,10 +44,13 @@ internal sealed partial class Enrollment(
                 .Order(StringComparer.Ordinal),
         ];
 
+    /// <summary>False while this manager works on its local copy.</summary>
+    public bool IsShared => store.DetachedSince is null;
+
     /// <summary>Reads the settings from the shared store, for a caller that is about to change or pass them on.</summary>
     /// <exception cref="StoreUnavailableException">This manager works on its local copy, which may be outdated.</exception>
     public Task<StoredSettings> ReadSharedAsync(CancellationToken cancellationToken) =>
-        store.DetachedSince is null
+        IsShared
             ? ReadAsync(cancellationToken)
             : throw new StoreUnavailableException("This manager cannot reach the shared store.");
 
@@ -134,11 +111,19 @@ internal sealed partial class Enrollment(
     )]
     private static partial void LogProblem(ILogger logger, string problem);
 
+    [LoggerMessage(
+        EventId = 3961,
+        Level = LogLevel.Critical,
+        Message = "The manager {Name} was removed, and stops. Disable its service, or run 'ham4db join' with a new token."
+    )]
+    private static partial void LogRemoved(ILogger logger, string name);
+
     private async Task RefreshAsync(CancellationToken cancellationToken)
     {
         try
         {
             await ReadAsync(cancellationToken);
+            StopIfRemoved();
             await AnnounceAsync(cancellationToken);
             if (time.GetElapsedTime(_renewedAt) > RenewEvery)
             {
@@ -160,6 +145,17 @@ internal sealed partial class Enrollment(
             }
 
             _problem = problem;
+        }
+    }
+
+    // Agents no longer report to it, so it must not take over clusters.
+    private void StopIfRemoved()
+    {
+        var name = ManagerCertificate.UrlOf(options).IdnHost;
+        if (IsShared && options.Stored.FindHost(name) is { IsManager: true, RemovedAt: not null })
+        {
+            LogRemoved(logger, name);
+            lifetime?.StopApplication();
         }
     }
 

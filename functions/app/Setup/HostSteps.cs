@@ -1,37 +1,11 @@
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Text.RegularExpressions;
-using Ham4Db.Agents;
-using Ham4Db.Core.Model;
-using Ham4Db.Core.Planning;
-using Ham4Db.Core.Ports;
-using Ham4Db.Core.Protection;
 using Ham4Db.Core.Rebuilding;
-using Ham4Db.Core.Reconciliation;
-using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Readiness;
-using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Rebuilding;
-using Ham4Db.Functions.RollingRestarts;
 using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.State.Setup;
 using Ham4Db.Functions.Store;
 using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.Storage;
-using Microsoft.Azure.Functions.Worker;
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Client;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Ham4Db.Functions.Setup;
 
@@ -50,11 +24,21 @@ internal sealed class HostSteps(
     public async Task InstallAsync(SetupAttempt attempt)
     {
         var cluster = attempt.Cluster;
-        var isCopied = cluster.Run.Steps.Any(step => step.Kind == SetupTaskKind.Copy && step.Host == attempt.Step.Host);
-        var accounts = ClusterAccounts.Decrypt(cluster.Accounts, enrollment.Authority.Secrets)!;
-        var request = isCopied
-            ? SetupAgents.WithAccounts(SetupStep.SetupAwaitCopy, cluster, accounts)
-            : new() { Step = SetupStep.SetupConfigure, Restarts = true };
+        var request = new SetupRequest { Step = SetupStep.SetupConfigure, Restarts = true };
+        if (cluster.Run.Steps.Any(step => step.Kind == SetupTaskKind.Copy && step.Host == attempt.Step.Host))
+        {
+            var primary = await members.FindPrimaryAsync(cluster, attempt.Cancellation);
+            var survey = await agents.AskAsync(primary, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation);
+            request = SetupAgents.WithAccounts(
+                SetupStep.SetupAwaitCopy,
+                cluster,
+                ClusterAccounts.Decrypt(cluster.Accounts, enrollment.Authority.Secrets)!
+            );
+            request.Shared = survey.Shared
+                ?? throw SetupAttempt.NotYet($"The settings of {primary.Name} cannot be read.");
+            request.Confirmed = cluster.Run.IsConfirmed;
+        }
+
         request.Installs = true;
         await agents.ChangeAsync(attempt.Host, request, attempt.Cancellation);
     }
@@ -97,7 +81,7 @@ internal sealed class HostSteps(
             new() { Step = SetupStep.SetupSurvey },
             attempt.Cancellation
         );
-        if (answer.HoldsData)
+        if (answer.HoldsData && !attempt.Cluster.Run.IsConfirmed)
         {
             throw OperationException.Refused($"{key} holds data now, so it was not replaced.");
         }
@@ -148,13 +132,5 @@ internal sealed class HostSteps(
         {
             await instances.ForgetAsync(host.Key, attempt.Caller, attempt.Cancellation);
         }
-
-        await attempt.SaveAsync(now =>
-            now with
-            {
-                Hosts = [.. now.Hosts.Except([host.Name])],
-                Installed = [.. now.Installed.Except([host.Name])],
-            }
-        );
     }
 }

@@ -1,37 +1,11 @@
-using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Ham4Db.Agents;
-using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
-using Ham4Db.Core.Ports;
-using Ham4Db.Core.Protection;
 using Ham4Db.Core.Rebuilding;
-using Ham4Db.Core.Reconciliation;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Hosts;
-using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Readiness;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Rebuilding;
-using Ham4Db.Functions.RollingRestarts;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.State.Setup;
 using Ham4Db.Functions.Store;
 using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.Storage;
-using Microsoft.Azure.Functions.Worker;
-using Microsoft.DurableTask;
-using Microsoft.DurableTask.Client;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Ham4Db.Functions.Setup;
 
@@ -53,6 +27,7 @@ internal sealed partial class SetupPlanner(
         SetupAction action,
         IReadOnlyList<string> named,
         ShortfallPolicy? whenTooFew,
+        bool isConfirmed,
         CancellationToken cancellationToken
     )
     {
@@ -73,7 +48,10 @@ internal sealed partial class SetupPlanner(
             throw OperationException.NotFound($"No cluster {name} was made by 'ham4db create' or 'ham4db protect'.");
         }
 
-        var plan = new SetupPlan(name, action, named, existing);
+        var plan = new SetupPlan(name, action, named, existing)
+        {
+            IsConfirmed = isConfirmed && action == SetupAction.Add,
+        };
         switch (action)
         {
             case SetupAction.Create or SetupAction.Add:
@@ -94,6 +72,28 @@ internal sealed partial class SetupPlanner(
         }
 
         return plan;
+    }
+
+    private static IEnumerable<string> WhyNotAdd(
+        SetupPlan plan,
+        string host,
+        SetupAnswer answer,
+        bool isFirst,
+        bool isMonitored
+    )
+    {
+        if (isMonitored || (isFirst && answer.IsReplica))
+        {
+            yield return $"{host} replicates or is monitored already. Use 'ham4db protect' for an existing cluster.";
+        }
+        else if (!isFirst && (answer.HoldsData || answer.IsReplica) && !plan.IsConfirmed)
+        {
+            var advice =
+                plan.Action == SetupAction.Add
+                    ? "Add --confirm to replace it with a copy."
+                    : "Only the first host of a new cluster can hold data. Use 'ham4db protect' for an existing cluster.";
+            yield return $"{host} holds data. {advice}";
+        }
     }
 
     private static void PlanProtection(SetupPlan plan, ShortfallPolicy? whenTooFew)
@@ -173,6 +173,13 @@ internal sealed partial class SetupPlanner(
             );
         }
 
+        if (topology.Members.Keys.Any(key => key.Engine == DatabaseEngine.PostgreSql))
+        {
+            plan.Notes.Add(
+                $"If {host} streams through a replication slot, drop that slot afterward. It would retain WAL on the primary until the disk is full."
+            );
+        }
+
         plan.Add(SetupTaskKind.Leave, $"Detach {host}, and revoke its certificate and token. It keeps its data.", host);
         PlanRotation(plan, topology, host);
     }
@@ -194,21 +201,25 @@ internal sealed partial class SetupPlanner(
         }
 
         var directory = await store.Directory.GetAsync(cancellationToken);
+        var primary = answers.GetValueOrDefault(first ?? topology?.Primary?.Key.Host ?? "");
         foreach (var host in added)
         {
-            var answer = answers[host];
-            if (answer.IsReplica || directory.Contains(options.Stored.FindHost(host)!.Key))
-            {
-                plan.Refusals.Add(
-                    $"{host} replicates or is monitored already. Use 'ham4db protect' for an existing cluster."
-                );
-            }
-            else if (answer.HoldsData && host != first)
-            {
-                plan.Refusals.Add(
-                    $"{host} holds data, and its data would be replaced. Only the first host of a new cluster can hold data."
-                );
-            }
+            var isMonitored = directory.Contains(options.Stored.FindHost(host)!.Key);
+            plan.Refusals.AddRange(WhyNotAdd(plan, host, answers[host], isFirst: host == first, isMonitored));
+            var unequal = answers[host]
+                .Shared?.Fixed.Where(setting =>
+                    primary?.Shared?.Fixed.GetValueOrDefault(setting.Key, setting.Value) is { } other
+                    && other != setting.Value
+                )
+                ?? [];
+            plan.Refusals.AddRange(
+                unequal.Select(setting =>
+                    SetupAgents.Describe(
+                        options.Stored.FindHost(host)!,
+                        $"{setting.Key} is {setting.Value}, and {primary!.Shared.Fixed[setting.Key]} on the primary. Initialize the server with that value."
+                    )
+                )
+            );
         }
 
         plan.Installed.AddRange(added.Except(plan.Installed));
@@ -241,9 +252,16 @@ internal sealed partial class SetupPlanner(
 
         foreach (var host in copies)
         {
-            plan.Add(SetupTaskKind.Install, $"Configure {host} like the primary.", host);
+            plan.Add(SetupTaskKind.Install, $"Configure {host}, with the primary's limits and SQL behavior.", host);
             plan.UpdateAgents([host]);
             plan.Add(SetupTaskKind.Copy, $"Copy the data to {host}, and let it replicate.", host);
+        }
+
+        if (copies.Count > 0 && primary is { HoldsData: true })
+        {
+            plan.Notes.Add(
+                "Memory sizes, plugins and other tuning are not copied. Give every server the primary's own settings."
+            );
         }
 
         if (copies.Count > 0 && plan.Existing?.Routers.Count > 0)
@@ -284,6 +302,20 @@ internal sealed partial class SetupPlanner(
             return;
         }
 
+        // Passwords go only to the names of joined hosts, so the managers could not tell who any other source is.
+        plan.Refusals.AddRange(
+            plan.Hosts.Where(host =>
+                    answers[host].Sources.Count > 0
+                    && !answers[host].Sources.Intersect(plan.Hosts, StringComparer.OrdinalIgnoreCase).Any()
+                )
+                .Select(host =>
+                    $"{host} replicates from {AgentFailures.Clean(answers[host].Sources[0])}, but the primary has joined as {primary}. Change the replica's source to that name, or let the primary join with --address {AgentFailures.Clean(answers[host].Sources[0])} --replace."
+                )
+        );
+
+        // A new store does not know what 'ham4db create' has done.
+        plan.Installed.AddRange(plan.Hosts.Where(host => answers[host].IsInstalled).Except(plan.Installed).ToList());
+        plan.UsesTls |= answers.Values.All(answer => answer.IsInstalled);
         foreach (var host in plan.Hosts)
         {
             plan.Add(SetupTaskKind.Configure, $"Configure {host}: {HostSurvey.Changes(answers[host])}.", host);

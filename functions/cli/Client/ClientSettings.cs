@@ -55,9 +55,9 @@ internal sealed record ClientSettings(string Api, string Token, string Authority
     public string ToJson() =>
         new JsonObject
         {
-            ["Api"] = Api,
-            ["Token"] = Token,
-            ["Authority"] = Authority,
+            [nameof(Api)] = Api,
+            [nameof(Token)] = Token,
+            [nameof(Authority)] = Authority,
         }.ToJsonString(new() { WriteIndented = true }) + "\n";
 
     public override string ToString() => Api;

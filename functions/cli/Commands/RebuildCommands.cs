@@ -62,14 +62,25 @@ internal static class RebuildCommands
                 var address = run.Parsed.GetRequiredValue(instance);
                 var name = run.Parsed.GetValue(cluster)
                     ?? await FindClusterAsync(run, address, isMember: mode == "rebuild", cancellationToken);
-                var isPlainAdd = mode == "add" && !run.Parsed.GetValue(other) && !run.Parsed.GetValue(confirm);
-                if (
-                    isPlainAdd
-                    && await SetupCommands.FindUnconfiguredAsync(run, address, name, cancellationToken)
-                        is var (setup, host)
-                )
+                var joined =
+                    mode == "add"
+                        ? await SetupCommands.FindUnconfiguredAsync(run, address, name, cancellationToken)
+                        : null;
+                if (joined is var (setup, host))
                 {
-                    await new SetupFollower(run, setup, SetupAction.Add, [host]).RunAsync(
+                    if (run.Parsed.GetValue(other) || run.Parsed.GetValue(donor) is not null)
+                    {
+                        throw new CliException(
+                            ExitCodes.Usage,
+                            $"A joined host takes neither --attach nor --donor. If {host} replicates already, run 'ham4db protect {setup} {host}'."
+                        );
+                    }
+
+                    var follower = new SetupFollower(run, setup, SetupAction.Add, [host])
+                    {
+                        IsConfirmed = run.Parsed.GetValue(confirm),
+                    };
+                    await follower.RunAsync(
                         run.Parsed.GetValue(dryRun),
                         cancellationToken,
                         waits: !run.Parsed.GetValue(noWait)

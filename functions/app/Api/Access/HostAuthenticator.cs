@@ -1,4 +1,3 @@
-using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Access;
 using Ham4Db.Functions.Setup;

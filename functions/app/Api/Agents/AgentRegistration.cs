@@ -1,5 +1,4 @@
 using System.Net;
-using Ham4Db.Core.Model;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Configuration;

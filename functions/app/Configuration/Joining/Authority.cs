@@ -57,7 +57,7 @@ internal sealed class Authority
 
     public SharedSecret Secrets { get; }
 
-    private DateTimeOffset Expiry => _issuer.NotAfter.ToUniversalTime();
+    private DateTimeOffset Expiry => new(_issuer.NotAfter.ToUniversalTime());
 
     public static Authority Create(DateTimeOffset now)
     {

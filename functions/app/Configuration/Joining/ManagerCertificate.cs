@@ -51,7 +51,7 @@ internal static class ManagerCertificate
             using var certificate = X509Certificate2.CreateFromPemFile(path);
             return certificate.MatchesHostname(name)
                 && authority.HasIssued(certificate)
-                && !authority.IsRenewalDue(certificate.NotAfter.ToUniversalTime(), now);
+                && !authority.IsRenewalDue(new(certificate.NotAfter.ToUniversalTime()), now);
         }
         catch (Exception exception) when (exception is IOException or CryptographicException or ArgumentException)
         {

@@ -51,7 +51,7 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
 
     /// <summary>
     /// The address that a server names itself by, where that may become its address here: a name that is not rejected, and nothing that means
-    /// another machine on every machine. Null where there is none.
+    /// another machine on every machine. Null where there is none, and for a joined host, whose certificate has its name.
     /// </summary>
     public InstanceKey? OwnAddress(InstanceSnapshot snapshot)
     {
@@ -59,6 +59,7 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
         var isOther = reported.Length > 0 && !string.Equals(reported, key.Host, StringComparison.OrdinalIgnoreCase);
         return
             isOther
+            && options.Stored.FindHost(key.Host) is not { RemovedAt: null }
             && !IsLoopback(key.Host)
             && !IsLoopback(reported)
             && Uri.CheckHostName(reported) is not UriHostNameType.Unknown

@@ -1,5 +1,3 @@
-using Ham4Db.Core.Model;
-
 namespace Ham4Db.Functions.State.Setup;
 
 /// <summary>A database host or a manager that has a certificate of the managers' CA.</summary>

@@ -1,5 +1,3 @@
-using Ham4Db.Core.Model;
-
 namespace Ham4Db.Functions.State.Setup;
 
 /// <summary>One change of a cluster's setup. Any manager can continue it from this record.</summary>
@@ -19,6 +17,9 @@ public sealed record SetupRun : StoredRecord
 
     /// <summary>Commits stop waiting while no replica can acknowledge them.</summary>
     public bool Degrades { get; init; }
+
+    /// <summary>The data of the hosts that are added may be replaced.</summary>
+    public bool IsConfirmed { get; init; }
 
     /// <summary>Its state.</summary>
     public SetupState State { get; init; }

@@ -1,25 +1,12 @@
-using System.CommandLine;
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
+using System.Globalization;
 using System.Text.RegularExpressions;
-using Ham4Db.Cli.Client;
-using Ham4Db.Cli.Rendering;
-using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.State.Setup;
 
 namespace Ham4Db.Cli.Commands.Setup;
 
 /// <summary>Ham4Db's part of <c>haproxy.cfg</c>. docs/routing.md gives the reason for each line.</summary>
-internal static class HAProxyConfiguration
+internal static partial class HAProxyConfiguration
 {
     public const string MainFile = "/etc/haproxy/haproxy.cfg";
     public const string CertificateFile = "/etc/haproxy/ham4db.pem";
@@ -38,14 +25,43 @@ internal static class HAProxyConfiguration
     private const string End = "# End of Ham4Db's sections";
     private const string SocketName = "ham4db.sock";
 
+    [GeneratedRegex(
+        @"^listen (?<name>\S+)-primary\n  bind :(?<port>[0-9]{1,5})\n(?:  server \S+ (?<server>\S+) disabled\n|  .*\n)*",
+        RegexOptions.Multiline,
+        matchTimeoutMilliseconds: 1000
+    )]
+    private static partial Regex PrimarySection { get; }
+
     /// <summary>The present file with Ham4Db's sections at its end, so that its own account, log and proxies stay.</summary>
-    public static string Merge(string present, IEnumerable<RoutedClusterView> clusters)
+    /// <param name="present">The file.</param>
+    /// <param name="clusters">Their sections are replaced. The others stay, because a new store may not know them yet.</param>
+    public static string Merge(string present, IReadOnlyList<RoutedClusterView> clusters)
+    {
+        var (own, _) = Split(present);
+        var kept = ClustersIn(present).ExceptBy(clusters.Select(cluster => cluster.Name), cluster => cluster.Name);
+        var sections = clusters.Concat(kept).OrderBy(cluster => cluster.Port).Select(Listeners);
+        return $"{own.TrimEnd()}\n\n{Begin}\n{Common(own)}\n{string.Concat(sections)}{End}\n";
+    }
+
+    /// <summary>The clusters that Ham4Db's sections serve.</summary>
+    public static List<RoutedClusterView> ClustersIn(string present) =>
+        [
+            .. PrimarySection
+                .Matches(Split(present).Sections)
+                .Select(section => new RoutedClusterView(
+                    section.Groups["name"].Value,
+                    int.Parse(section.Groups["port"].Value, CultureInfo.InvariantCulture),
+                    [.. section.Groups["server"].Captures.Select(server => server.Value)]
+                )),
+        ];
+
+    private static (string Own, string Sections) Split(string present)
     {
         var begin = present.IndexOf(Begin, StringComparison.Ordinal);
         var end = present.IndexOf(End, Math.Max(begin, 0), StringComparison.Ordinal);
-        var own = begin < 0 || end < 0 ? present : present[..begin].TrimEnd() + present[(end + End.Length)..];
-        var sections = clusters.OrderBy(cluster => cluster.Port).Select(Listeners);
-        return $"{own.TrimEnd()}\n\n{Begin}\n{Common(own)}\n{string.Concat(sections)}{End}\n";
+        return begin < 0 || end < 0
+            ? (present, "")
+            : (present[..begin].TrimEnd() + present[(end + End.Length)..], present[begin..end]);
     }
 
     // On Debian 12, TLS on a stats socket has no effect, so a proxy in front of a Unix socket provides it.

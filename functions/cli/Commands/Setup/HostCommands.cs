@@ -1,19 +1,8 @@
 using System.CommandLine;
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
-using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Configuration.Joining;
 using Ham4Db.Functions.State.Setup;
 
 namespace Ham4Db.Cli.Commands.Setup;
@@ -114,17 +103,34 @@ internal static class HostCommands
                 var name = run.Parsed.GetRequiredValue(host).ToLowerInvariant();
                 var cluster = run.Parsed.GetValue(router) ? null : await FindClusterAsync(run, name, cancellationToken);
                 var follower = new SetupFollower(run, cluster ?? "", SetupAction.Remove, [name]);
-                await (
-                    cluster is null
-                        ? run.Api.DeleteAsync(
-                            $"{HostsPath}/{Uri.EscapeDataString(name)}?router={run.Parsed.GetValue(router)}",
-                            cancellationToken
-                        )
-                        : follower.RunAsync(isDryRun: false, cancellationToken)
-                );
+                if (cluster is null || !await IsMonitoredAsync(run, cluster, cancellationToken))
+                {
+                    await run.Api.DeleteAsync(
+                        $"{HostsPath}/{Uri.EscapeDataString(name)}?router={run.Parsed.GetValue(router)}",
+                        cancellationToken
+                    );
+                }
+                else
+                {
+                    await follower.RunAsync(isDryRun: false, cancellationToken);
+                }
+
                 follower.Print($"{name} is removed. Stop its services, because nothing manages them now.");
             }
         );
+    }
+
+    // A creation that has failed early leaves its hosts reserved for a cluster that does not exist.
+    private static async Task<bool> IsMonitoredAsync(
+        CommandRun run,
+        string cluster,
+        CancellationToken cancellationToken
+    )
+    {
+        var setup = await run.Api.ReadAsync<SetupView>(SetupFollower.PathOf(cluster), cancellationToken);
+        var clusters = await run.Api.GetAsync(ApiClient.Path("v2", "clusters"), cancellationToken);
+        return setup.State != SetupState.Failed
+            || clusters.Json.EnumerateArray().Any(listed => listed.GetProperty("alias").GetString() == cluster);
     }
 
     // A removal that was interrupted has taken the host out of its cluster, and has yet to replace the passwords.

@@ -1,20 +1,13 @@
 using System.CommandLine;
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Ham4Db.Cli.Client;
-using Ham4Db.Cli.Rendering;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.State.Setup;
 
 namespace Ham4Db.Cli.Commands.Setup;
 
@@ -90,6 +83,8 @@ internal static class RouterCommand
                 ExitCodes.Refused,
                 $"There is no {HAProxyConfiguration.MainFile}. Install the package haproxy first."
             );
+        var present = HAProxyConfiguration.ClustersIn(before);
+        request["port"] = ChoosePort((int?)request["port"], $"{request["cluster"]}", present);
         var (client, _) = await JoinClient.OpenAsync(manager, $"{request["token"]}", cancellationToken);
         using var closing = client;
         var certificate = await SystemSetup.ReadAsync(HAProxyConfiguration.CertificateFile)
@@ -117,7 +112,33 @@ internal static class RouterCommand
 
         var (name, port) = (clusters[0].Name, clusters[0].Port);
         await EnsureAnswerAsync(port, cancellationToken);
-        return $"HAProxy {(merged == before ? "already serves" : "serves")} {name}: the primary at {request["name"]}:{port}, and the replicas at port {port + 1}.";
+        var unknown = present
+            .Select(cluster => cluster.Name)
+            .Except(clusters.Select(cluster => cluster.Name))
+            .Select(other =>
+                $"The managers do not know this router for {other}. Run 'ham4db router add {other} --haproxy' too."
+            );
+        return string.Join(
+            '\n',
+            unknown.Prepend(
+                $"HAProxy {(merged == before ? "already serves" : "serves")} {name}: the primary at {request["name"]}:{port}, and the replicas at port {port + 1}."
+            )
+        );
+    }
+
+    // Applications rely on the ports in the file, even if a new store does not know them.
+    private static int? ChoosePort(int? wanted, string name, List<RoutedClusterView> present)
+    {
+        var port = wanted
+            ?? present.Find(cluster => cluster.Name == name)?.Port
+            ?? present.Max(cluster => (int?)cluster.Port + 2);
+        var owner = present.Find(cluster => cluster.Name != name && cluster.Port - port is > -2 and < 2);
+        return owner is null
+            ? port
+            : throw new CliException(
+                ExitCodes.Refused,
+                $"Port {port} or {port + 1} of this router serves the cluster {owner.Name}."
+            );
     }
 
     private static async Task LoadAsync(string text, UnixFileMode mode, bool isForced)

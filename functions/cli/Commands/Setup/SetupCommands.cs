@@ -1,19 +1,8 @@
 using System.CommandLine;
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
-using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Configuration.Joining;
 using Ham4Db.Functions.State.Setup;
 
 namespace Ham4Db.Cli.Commands.Setup;
@@ -21,6 +10,9 @@ namespace Ham4Db.Cli.Commands.Setup;
 /// <summary>The commands <c>create</c>, <c>protect</c> and <c>rotate-passwords</c>.</summary>
 internal static class SetupCommands
 {
+    // Every plan ends with the durability and the verdict.
+    private const int StepsThatVerify = 2;
+
     public static Command[] Create(CliEnvironment environment) =>
         [
             Establish(
@@ -120,7 +112,7 @@ internal static class SetupCommands
                     run.Parsed.GetValue(hosts) ?? [],
                     run.Parsed.GetValue(whenTooFew)
                 );
-                await follower.RunAsync(run.Parsed.GetValue(dryRun), cancellationToken);
+                var view = await follower.RunAsync(run.Parsed.GetValue(dryRun), cancellationToken);
                 if (run.Parsed.GetValue(dryRun))
                 {
                     return;
@@ -129,11 +121,8 @@ internal static class SetupCommands
                 var members = (await HostCommands.TryListAsync(run, cancellationToken))
                     .Where(host => host.Cluster == cluster)
                     .ToList();
-                follower.Print(
-                    members.Count(host => host.Kind == "database") > 2
-                        ? $"{cluster} is protected."
-                        : $"{cluster} is ready."
-                );
+                var state = members.Count(host => host.Kind == "database") > 2 ? "protected" : "ready";
+                follower.Print($"{cluster} is {(view.Steps.Count == StepsThatVerify ? "already " : "")}{state}.");
                 if (run.Parsed.GetValue(database) is { } wanted)
                 {
                     await ShowUrlAsync(run, await EnsureDatabaseAsync(run.Api, cluster, wanted, cancellationToken));

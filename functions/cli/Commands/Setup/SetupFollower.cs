@@ -1,19 +1,7 @@
-using System.CommandLine;
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
-using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Configuration.Joining;
 using Ham4Db.Functions.State.Setup;
 
 namespace Ham4Db.Cli.Commands.Setup;
@@ -29,10 +17,13 @@ internal sealed class SetupFollower(
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The data of the hosts that are added may be replaced.</summary>
+    public bool IsConfirmed { get; init; }
+
     public static string PathOf(string name) => ApiClient.Path("v2", "setups", name);
 
     /// <exception cref="CliException">It was refused, or has failed.</exception>
-    public async Task RunAsync(bool isDryRun, CancellationToken cancellationToken, bool waits = true)
+    public async Task<SetupView> RunAsync(bool isDryRun, CancellationToken cancellationToken, bool waits = true)
     {
         var body = JsonSerializer.Serialize(
             new
@@ -40,6 +31,7 @@ internal sealed class SetupFollower(
                 action = $"{action}".ToLowerInvariant(),
                 hosts,
                 whenTooFew,
+                confirm = IsConfirmed,
             }
         );
         var answer = await run.PostAsync(
@@ -71,6 +63,8 @@ internal sealed class SetupFollower(
                 $"{view.Message}\nCorrect that, and run the command again to continue."
             );
         }
+
+        return view;
     }
 
     // Commands and paths are copied from the terminal, so lines are not wrapped.

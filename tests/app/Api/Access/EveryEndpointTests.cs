@@ -15,8 +15,11 @@ public sealed partial class EveryEndpointTests
     private const string OpenToEverybody =
         "/health/live /health/ready /api/_ping /api/lb-check /api/leader-check/{errorStatusCode?} /api/routed-leader-check/{errorStatusCode?} / /ui/{**path} /web/{**path}";
 
+    // These check the join token in their body, as JoinTests shows.
+    private const string ForJoiningHosts = "/api/v2/join /api/v2/join/host /api/v2/join/manager /api/v2/join/router";
+
     private const string ForAdmins =
-        "/api/disable-global-recoveries /api/enable-global-recoveries /api/forget-cluster/{hint}";
+        "/api/disable-global-recoveries /api/enable-global-recoveries /api/forget-cluster/{hint} /api/v2/join-tokens /api/v2/setups/{name} /api/v2/setups/{name}/databases /api/v2/hosts/{name}";
 
     private static readonly (AccessRole Role, string? Token)[] Everybody =
     [
@@ -36,14 +39,14 @@ public sealed partial class EveryEndpointTests
         Assert.Equal([], endpoints.Where(endpoint => AccessTable.Of(endpoint) is null).Select(PathOf));
         string[] Needing(AccessRole role) =>
             [.. endpoints.Where(endpoint => AccessTable.Of(endpoint)!.Role == role).Select(PathOf).Distinct()];
-        Assert.Equal(OpenToEverybody.Split(' ').Order(), Needing(AccessRole.None).Order());
+        Assert.Equal($"{OpenToEverybody} {ForJoiningHosts}".Split(' ').Order(), Needing(AccessRole.None).Order());
         Assert.Equal([], ForAdmins.Split(' ').Except(Needing(AccessRole.Admin)));
         Assert.Contains("/api/recover/{host}/{port}", Needing(AccessRole.Operator));
         Assert.Contains("/api/clusters", Needing(AccessRole.Viewer));
         Assert.Contains("/api/v2/clusters", Needing(AccessRole.Viewer));
         // Whoever may only read must not be able to change anything by whatever method.
         Assert.Equal(
-            [],
+            ForJoiningHosts.Split(' ')[1..],
             endpoints
                 .Where(endpoint =>
                     AccessTable.Of(endpoint) is { Changes: true, Role: < AccessRole.Operator and not AccessRole.Agent }
@@ -51,7 +54,7 @@ public sealed partial class EveryEndpointTests
                 .Select(PathOf)
         );
         Assert.Equal(
-            ["/api/agent/health/{ip}/{hostname}/{port}/{interval}", "/api/v2/agents"],
+            ["/api/agent/health/{ip}/{hostname}/{port}/{interval}", "/api/v2/agents", "/api/v2/host-reports"],
             Needing(AccessRole.Agent).Order()
         );
     }

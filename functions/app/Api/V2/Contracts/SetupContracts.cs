@@ -1,5 +1,3 @@
-using Ham4Db.Core.Model;
-using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.State.Setup;
 
 namespace Ham4Db.Functions.Api.V2.Contracts;
@@ -43,10 +41,12 @@ internal sealed record JoinTokenView(string Token, string Manager, DateTimeOffse
 /// <param name="Action">What to do.</param>
 /// <param name="Hosts">The joined hosts. The first host of a new cluster keeps its data.</param>
 /// <param name="WhenTooFew">For two servers: whether commits block or degrade while one is down.</param>
+/// <param name="Confirm">For add: the data that the hosts hold may be replaced.</param>
 internal sealed record SetupBody(
     SetupAction? Action = null,
     IReadOnlyList<string>? Hosts = null,
-    ShortfallPolicy? WhenTooFew = null
+    ShortfallPolicy? WhenTooFew = null,
+    bool? Confirm = null
 );
 
 /// <summary>The plan or progress of a change of the setup.</summary>

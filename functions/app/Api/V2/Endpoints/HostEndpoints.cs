@@ -1,20 +1,12 @@
-using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Api.V2.OpenApi;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
 using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Rebuilding;
 using Ham4Db.Functions.Services;
 using Ham4Db.Functions.Setup;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.State.Setup;
-using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -29,7 +21,8 @@ internal sealed class HostEndpoints(
     HostJoining joining,
     RouterJoining routers,
     Audit audit,
-    Ham4DbOptions options
+    Ham4DbOptions options,
+    ManagedMembers members
 ) : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group)
@@ -125,7 +118,11 @@ internal sealed class HostEndpoints(
                 throw OperationException.NotFound($"No host {Ham4Db.Agents.AgentFailures.Clean(name)} has joined.");
             }
         }
-        else if (settings.ClusterOf(host.Name) is { Accounts: not null } cluster)
+        else if (
+            settings.ClusterOf(host.Name) is { } cluster
+            && await members.ProbeAsync(cluster.Hosts, cancellationToken) is { } topology
+            && (cluster.DataLoss is not null || topology.Alias == cluster.Name)
+        )
         {
             throw OperationException.Refused(
                 $"{host.Name} is in the cluster {cluster.Name}. Remove it with the action remove of that setup."
@@ -176,6 +173,12 @@ internal sealed class HostEndpoints(
     )
     {
         var body = await V2Body.ReadOpenAsync<HostReportBody>(context.Request, "{}", cancellationToken);
+        // Every agent asks regularly, so a store's outage must not log an error each time.
+        if (!enrollment.IsShared)
+        {
+            throw OperationException.Refused("This manager cannot reach the shared store.");
+        }
+
         var settings = await enrollment.ReadSharedAsync(cancellationToken);
         if (settings.FindHost(HostAuthenticator.HostOf(context)?.Name ?? "") is not { RemovedAt: null } host)
         {

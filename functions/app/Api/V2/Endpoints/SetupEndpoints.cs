@@ -1,19 +1,10 @@
-using Ham4Db.Core.Rebuilding;
-using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
 using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Rebuilding;
 using Ham4Db.Functions.Services;
 using Ham4Db.Functions.Setup;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.State.Setup;
-using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -108,7 +99,14 @@ internal sealed class SetupEndpoints(
                 );
         }
 
-        var plan = await planner.PlanAsync(name, action, hosts, body.WhenTooFew, cancellationToken);
+        var plan = await planner.PlanAsync(
+            name,
+            action,
+            hosts,
+            body.WhenTooFew,
+            body.Confirm == true,
+            cancellationToken
+        );
         if (DryRun.IsAsked(context.Request))
         {
             var view = SetupView.Of(name, plan.ToRun("", caller.Actor, time.GetUtcNow()));

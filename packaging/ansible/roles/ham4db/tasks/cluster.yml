@@ -60,7 +60,7 @@
 - name: Add the other managers
   when: ham4db_manager_hosts | length > 1
   block:
-    - name: Move the backend database to the cluster
+    - name: Move the store to the cluster
       ansible.builtin.command:
         argv: [ham4db, storage, share, "{{ ham4db_cluster }}"]
       when: inventory_hostname == ham4db_first_manager

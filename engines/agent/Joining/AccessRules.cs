@@ -1,0 +1,48 @@
+namespace Ham4Db.OpenGaussAgent.Joining;
+
+/// <summary>Ham4Db's part of <c>pg_hba.conf</c>, in which the first matching line decides.</summary>
+internal static class AccessRules
+{
+    private const string Begin = "# Begin of Ham4Db's lines, which it replaces";
+    private const string End = "# End of Ham4Db's lines";
+    private const string Managers = "ham4db_manager_a,ham4db_manager_b";
+    private const string Replicas = "ham4db_replica_a,ham4db_replica_b";
+
+    private static readonly string[] Loopback = ["127.0.0.1/32", "127.0.0.1", "::1/128", "localhost"];
+
+    /// <summary>The lines that are neither Ham4Db's own nor comments.</summary>
+    public static IEnumerable<string> RulesIn(string text) =>
+        WithoutOwn(text).Where(line => line.Trim() is [not '#', ..]);
+
+    /// <summary>The file with the lines for Ham4Db's roles in front. They decide nothing for any other role.</summary>
+    /// <param name="text">The present file.</param>
+    /// <param name="installs">A file without a rule for other hosts gets one, so that applications can connect.</param>
+    public static string Admit(string text, bool installs)
+    {
+        string[] own =
+        [
+            Begin,
+            $"local all {Managers} scram-sha-256",
+            $"host all {Managers},{Replicas} all scram-sha-256",
+            $"host replication {Replicas} all scram-sha-256",
+            "host ham4db_store ham4db_store all scram-sha-256",
+            End,
+        ];
+        var applications = installs && !RulesIn(text).Any(IsForOtherHosts) ? "hostssl all all all scram-sha-256\n" : "";
+        return $"{string.Join('\n', own.Concat(WithoutOwn(text))).TrimEnd()}\n{applications}";
+    }
+
+    private static string[] WithoutOwn(string text)
+    {
+        var lines = text.Split('\n');
+        var begin = Array.IndexOf(lines, Begin);
+        var end = Array.IndexOf(lines, End);
+        return begin < 0 || end < begin ? lines : [.. lines[..begin], .. lines[(end + 1)..]];
+    }
+
+    private static bool IsForOtherHosts(string rule)
+    {
+        var words = rule.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        return words[0] != "local" && !Loopback.Contains(words.ElementAtOrDefault(3));
+    }
+}

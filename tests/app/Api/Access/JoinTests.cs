@@ -1,0 +1,205 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.Tests.Api.Fixtures;
+
+namespace Ham4Db.Functions.Tests.Api.Access;
+
+/// <summary>Who may join, and what the credentials of a joined host are good for.</summary>
+public sealed class JoinTests : IAsyncLifetime
+{
+    private const string Own = "127.0.0.2";
+    private const string HostToken = $"{Own}/0123456789abcdef0123456789abcdef";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("ham4db-join-").FullName;
+    private readonly Authority _authority = Authority.Create(DateTimeOffset.UtcNow);
+    private ApiHost _host = null!;
+
+    private (string, string) Admin => ("Authorization", $"Bearer {_authority.Secrets.AdminToken}");
+
+    private static (string, string) Joined => ("Authorization", $"Bearer {HostToken}");
+
+    public async ValueTask InitializeAsync()
+    {
+        await File.WriteAllTextAsync(Path.Combine(_folder, Authority.CertificateFile), _authority.Pem);
+        await File.WriteAllTextAsync(Path.Combine(_folder, Authority.KeyFile), _authority.KeyPem);
+        await File.WriteAllTextAsync(Path.Combine(_folder, Authority.SecretFile), _authority.Secret);
+        _host = await ApiHost.StartAsync(options =>
+            options with
+            {
+                AuthorityFolder = _folder,
+                HTTPAdvertise = "https://127.0.0.9:3000",
+                AuthenticationMethod = "token",
+                AccessTokens = new Dictionary<string, string> { ["admin"] = _authority.Secrets.AdminToken },
+                AccessRoles = new Dictionary<string, string> { ["token:admin"] = "admin" },
+            }
+        );
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _host.DisposeAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Fact]
+    public async Task A_hosts_certificate_names_only_that_host_and_cannot_call_others()
+    {
+        var reply = await JoinAsync(Token());
+
+        using var certificate = X509Certificate2.CreateFromPem(reply.Raw.GetProperty("certificate").GetString());
+        Assert.True(_authority.HasIssued(certificate));
+        Assert.True(certificate.MatchesHostname(Own));
+        Assert.False(certificate.MatchesHostname("localhost"));
+        var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().Single().EnhancedKeyUsages;
+        Assert.Equal("1.3.6.1.5.5.7.3.1", Assert.Single(uses.Cast<Oid>()).Value);
+    }
+
+    [Fact]
+    public async Task A_hosts_token_reports_only_for_its_own_server()
+    {
+        await JoinAsync(Token());
+
+        Assert.Equal(HttpStatusCode.OK, (await ReportAsync(Own, 3306)).Status);
+        Assert.Contains("good only for", (await ReportAsync("127.0.0.3", 3306)).Text, StringComparison.Ordinal);
+        Assert.Contains("good only for", (await ReportAsync(Own, 3307)).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "good only for",
+            (await _host.GetAsync("/api/agent/health/127.0.0.3/db/15000/10", Joined)).Text,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(HttpStatusCode.Forbidden, (await _host.GetAsync("/api/v2/hosts", Joined)).Status);
+        Assert.Equal(HttpStatusCode.Forbidden, (await _host.PostAsync("/api/v2/join-tokens", "{}", Joined)).Status);
+    }
+
+    [Fact]
+    public async Task A_token_that_is_expired_foreign_or_for_another_role_admits_nothing()
+    {
+        var now = DateTimeOffset.UtcNow;
+        var promoted = JsonSerializer.Serialize(
+            new { token = Token().Replace("host.", "manager.", StringComparison.Ordinal), name = Own }
+        );
+
+        Assert.Contains(
+            "expired",
+            (await JoinAsync(new JoinToken(false, now.AddHours(-3), now.AddHours(-1)).Write(_authority))).Text,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "not valid",
+            (await JoinAsync(new JoinToken(false, now, now.AddHours(1)).Write(Authority.Create(now)))).Text,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "not valid",
+            (await _host.PostAsync("/api/v2/join/manager", promoted)).Text,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "is for database hosts",
+            (
+                await _host.PostAsync(
+                    "/api/v2/join/manager",
+                    JsonSerializer.Serialize(new { token = Token(), name = Own })
+                )
+            ).Text,
+            StringComparison.Ordinal
+        );
+        Assert.DoesNotContain(await _host.Store.Setups.ListHostsAsync(ApiHost.Cancellation), host => !host.IsManager);
+    }
+
+    [Theory]
+    [InlineData("127.0.0.9", "is a manager")]
+    [InlineData("localhost", "another machine")]
+    [InlineData("Ham4Db manager", "not a host name")]
+    public async Task A_host_cannot_take_a_managers_name(string name, string cause) =>
+        Assert.Contains(cause, (await JoinAsync(Token(), name)).Text, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_removed_host_is_refused_until_it_gets_a_newer_token()
+    {
+        var token = Token();
+        await JoinAsync(token);
+
+        Assert.Equal(
+            HttpStatusCode.NoContent,
+            (await _host.SendAsync(HttpMethod.Delete, $"/api/v2/hosts/{Own}", Admin)).Status
+        );
+
+        Assert.Equal(HttpStatusCode.Unauthorized, (await ReportAsync(Own, 3306)).Status);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await _host.PostAsync("/api/v2/host-reports", "{}", Joined)).Status);
+        Assert.Contains("needs a new token", (await JoinAsync(token)).Text, StringComparison.Ordinal);
+        var later = DateTimeOffset.UtcNow.AddSeconds(1);
+        Assert.Equal(
+            HttpStatusCode.OK,
+            (await JoinAsync(new JoinToken(false, later, later.AddHours(1)).Write(_authority))).Status
+        );
+    }
+
+    [Theory]
+    [InlineData(61, false)]
+    [InlineData(59, true)]
+    [InlineData(-1, true)]
+    public async Task A_certificate_is_renewed_once_it_is_a_month_old(int daysLeft, bool isRenewed)
+    {
+        await JoinAsync(Token());
+        var report = JsonSerializer.Serialize(new { certificateExpiresAt = DateTimeOffset.UtcNow.AddDays(daysLeft) });
+
+        var reply = await _host.PostAsync("/api/v2/host-reports", report, Joined);
+
+        Assert.Equal(isRenewed, reply.Raw.GetProperty("certificate").ValueKind == JsonValueKind.String);
+    }
+
+    [Fact]
+    public void Stored_accounts_can_be_read_only_with_the_managers_secret()
+    {
+        var accounts = ClusterAccounts.After(current: null);
+
+        var stored = accounts.Encrypt(_authority.Secrets);
+
+        Assert.Equal(accounts, ClusterAccounts.Decrypt(stored, _authority.Secrets));
+        Assert.ThrowsAny<CryptographicException>(() => ClusterAccounts.Decrypt(stored, new(SharedSecret.NewKey())));
+        Assert.NotEqual(accounts.Manager, ClusterAccounts.After(accounts).Manager);
+    }
+
+    private string Token() =>
+        new JoinToken(false, DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddHours(1)).Write(_authority);
+
+    private async Task<ApiReply> JoinAsync(string token, string name = Own)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var publicKey = Convert.ToBase64String(key.ExportSubjectPublicKeyInfo());
+        return await _host.PostAsync(
+            "/api/v2/join/host",
+            JsonSerializer.Serialize(
+                new
+                {
+                    token,
+                    name,
+                    engine = "mariadb",
+                    port = 3306,
+                    publicKey,
+                    hostToken = HostToken,
+                }
+            )
+        );
+    }
+
+    private Task<ApiReply> ReportAsync(string address, int port) =>
+        _host.PostAsync(
+            "/api/v2/agents",
+            JsonSerializer.Serialize(
+                new
+                {
+                    engine = "mysql",
+                    address,
+                    port,
+                    agentPort = 15000,
+                    intervalSeconds = 5,
+                }
+            ),
+            Joined
+        );
+}
