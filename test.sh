@@ -4,7 +4,7 @@
 # The last line is "N passed, N failed", with ", N skipped" behind it when something was; the exit code is 0 only if nothing failed.
 set -uo pipefail
 cd "$(dirname "$0")"
-all=(format model core runtime storage scaleout managers mysql agent opengauss postgresql app cli endtoend durability faults simulation web infra packages)
+all=(format model core runtime storage scaleout managers mysql agent opengauss postgresql app cli endtoend durability faults simulation web infra packages production)
 results=artifacts/tests
 limit=1800 # seconds a suite may take
 few=3      # so many failed tests of a suite are run again
@@ -25,6 +25,7 @@ passed=0 failed=0 skipped=0
 main() {
   if [ "${1:-}" = --all ]; then
     export HAM4DB_ALL_TESTS=1
+    limit=7200
     shift
   fi
   local suites=("$@") suite
@@ -40,6 +41,8 @@ main() {
     wait
     for suite in "${three_at_a_time[@]}"; do start "$suite" 3; done
     for suite in "${two_at_a_time[@]}"; do start "$suite" 2; done
+    wait
+    start production 1 # seven hosts, whose mount namespaces would keep other suites' disks alive
     wait
     for suite in "${suites[@]}"; do run_again "$suite"; done
     for suite in "${suites[@]}"; do sum "$suite"; done
@@ -87,7 +90,7 @@ need() {
 
 # The build needs none of these, and both wait for downloads.
 install_and_build() {
-  need ip:iproute2 setpriv:util-linux setsid:util-linux nsenter:util-linux nft:nftables faketime:faketime chromium-headless-shell:chromium-headless-shell sqlite3:sqlite3 rpmbuild:rpm mmdebstrap:mmdebstrap &
+  need ip:iproute2 setpriv:util-linux setsid:util-linux nsenter:util-linux nft:nftables faketime:faketime chromium-headless-shell:chromium-headless-shell sqlite3:sqlite3 rpmbuild:rpm mmdebstrap:mmdebstrap mkfs.ext4:e2fsprogs losetup:mount &
   local installing=$! built=0
   build || built=1
   wait $installing && return $built
@@ -138,7 +141,7 @@ start() {
 # Minutes of compiling, in the background and with the processor time that the lanes leave. The suite waits for the lock;
 # where this fails, the suite builds them itself and says why.
 build_packages() {
-  chosen packages && [ ! -d "$HAM4DB_PACKAGES" ] || return 0
+  { chosen packages || chosen production; } && [ ! -d "$HAM4DB_PACKAGES" ] || return 0
   local architecture=x64
   [ "$(uname -m)" != aarch64 ] || architecture=arm64
   {
@@ -153,7 +156,7 @@ run() {
   case $1 in
     format) run_format ;;
     model) run_model ;;
-    packages) flock "$results/packages.lock" true && run_suite packages ;;
+    packages | production) flock "$results/packages.lock" true && run_suite "$1" ;;
     *) run_suite "$1" ;;
   esac >"$results/$1.out"
   echo "$passed $failed $skipped" >"$results/$1.count"

@@ -25,6 +25,8 @@ internal sealed class Lab(Supplies supplies, string engine) : IAsyncDisposable
 
     public bool IsPostgreSql => engine == "postgresql";
 
+    public string Engine => engine;
+
     public int Port => IsPostgreSql ? 5432 : 3306;
 
     public IReadOnlyList<string> Hosts => _hosts;
@@ -100,14 +102,16 @@ internal sealed class Lab(Supplies supplies, string engine) : IAsyncDisposable
     private async Task AddAsync(string host, string packages)
     {
         _hosts.Add(host);
-        await ControlAsync(
-            "add",
-            host,
-            $"{Numbers[host]}",
+        var unit =
             IsServer(host) ? engine
-                : host == "lb1" ? "haproxy"
-                : ""
-        );
+            : host == "lb1" ? "haproxy"
+            : "";
+        await ControlAsync("add", host, $"{Numbers[host]}", unit == "mysql" ? "" : unit);
+        if (unit == "mysql")
+        {
+            await RunAsync(host, ByHand.InstallMySql);
+        }
+
         await RunAsync(
             host,
             $"cat >/etc/nftables.conf <<'END'\n{Manual.FirewallOf(host)}\nEND\nsystemctl enable --quiet --now nftables"

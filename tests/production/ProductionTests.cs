@@ -3,10 +3,6 @@ namespace Ham4Db.Production.Tests;
 /// <summary>The manual's setup from the packages, and what then happens to it under writes. No test repairs anything.</summary>
 public sealed class ProductionTests(Supplies supplies)
 {
-    private const string Long = "It takes minutes; run ./test.sh --all.";
-
-    public static bool RunsAll => Supplies.RunsAll;
-
     [Fact]
     public async Task The_manual_gives_a_protected_cluster_that_survives_a_switchover_and_a_power_failure()
     {
@@ -21,7 +17,7 @@ public sealed class ProductionTests(Supplies supplies)
         Assert.True(Manual.Commands.Count() <= 12);
     }
 
-    [Theory(Skip = Long, SkipUnless = nameof(RunsAll)), InlineData("mariadb"), InlineData("postgresql")]
+    [Theory, LongData("mariadb"), LongData("postgresql")]
     public async Task No_failure_and_no_routine_task_loses_a_row_or_needs_an_operator(string engine)
     {
         await using var lab = new Lab(supplies, engine);
@@ -41,7 +37,7 @@ public sealed class ProductionTests(Supplies supplies)
         );
         await shop.SurviveAsync("power failure", () => FailPrimaryAsync(lab, shop, "off", "on"));
         await shop.SurviveAsync("partition", () => FailPrimaryAsync(lab, shop, "cut", "heal"));
-        await shop.SurviveAsync("power failure of every host", () => FailSiteAsync(lab));
+        await shop.SurviveAsync("switchover, and power failure of every host", () => FailSiteAsync(lab, shop));
         await shop.SurviveAsync("certificate renewal", () => RenewAsync(lab, shop));
         await shop.SurviveAsync("rebuild", async () =>
             await shop.RunAsync("m1", $"ham4db rebuild {await FindReplicaAsync(shop)}:{lab.Port} --confirm")
@@ -49,6 +45,8 @@ public sealed class ProductionTests(Supplies supplies)
         await shop.SurviveAsync("password rotation", () => RotateAsync(lab, shop));
         await shop.SurviveAsync("new replica", () => AddReplicaAsync(lab, shop));
         await shop.SurviveAsync("removal", () => RemoveAsync(lab, shop));
+        await shop.SurviveAsync("return of the removed host", () => ReturnAsync(lab, shop));
+        await shop.SurviveAsync("removal of a manager", () => RemoveManagerAsync(lab, shop));
     }
 
     private static async Task<string> FindReplicaAsync(Shop shop)
@@ -57,7 +55,7 @@ public sealed class ProductionTests(Supplies supplies)
         return shop.Servers.First(server => server != primary);
     }
 
-    private static async Task FailPrimaryAsync(Lab lab, Shop shop, string fault, string repair)
+    internal static async Task FailPrimaryAsync(Lab lab, Shop shop, string fault, string repair)
     {
         var primary = await shop.FindPrimaryAsync();
         await lab.ControlAsync(fault, primary);
@@ -65,8 +63,10 @@ public sealed class ProductionTests(Supplies supplies)
         await lab.ControlAsync(repair, primary);
     }
 
-    private static async Task FailSiteAsync(Lab lab)
+    // The replicas' new source must be on disk by the end of the switchover.
+    private static async Task FailSiteAsync(Lab lab, Shop shop)
     {
+        await shop.RunAsync("m1", $"ham4db switchover shop --to {await FindReplicaAsync(shop)}:{lab.Port}");
         await lab.ControlAsync(["off", .. lab.Hosts]);
         await Task.WhenAll(lab.Hosts.Select(host => lab.ControlAsync("on", host)));
     }
@@ -97,6 +97,10 @@ public sealed class ProductionTests(Supplies supplies)
             : "SELECT user FROM mysql.user";
         var names = (await lab.QueryAsync(await shop.FindPrimaryAsync(), accounts)).Split('\n');
         Assert.Contains("ham4db_manager_b", names);
+        await lab.RunAsync(
+            "db1",
+            "! grep -rlaE 'H-[0-9a-f]{28}a1' /var/log /var/lib/mysql /var/lib/postgresql --exclude='*master.info'"
+        );
         Assert.DoesNotContain(names, name => name.EndsWith("_a", StringComparison.Ordinal));
     }
 
@@ -111,18 +115,37 @@ public sealed class ProductionTests(Supplies supplies)
         await shop.RunAsync("m1", $"ham4db switchover shop --to db4:{lab.Port}");
     }
 
-    // The host is down during its removal, and returns with its old credentials.
+    // The managers cannot detach it, because it is cut off from them alone and keeps replicating.
     private static async Task RemoveAsync(Lab lab, Shop shop)
     {
-        await lab.ControlAsync("off", "db1");
+        await lab.RunAsync("db1", "nft insert rule inet filter input ip saddr 10.0.0.20-10.0.0.29 drop");
         await shop.RunAsync("m1", "ham4db hosts remove db1");
         shop.Servers.Remove("db1");
-        await lab.ControlAsync("on", "db1");
+        await lab.RunAsync("db1", "systemctl reload nftables");
         await lab.UntilAsync("db1", "journalctl -b -u ham4db-agent | grep 'db1 was removed'");
         Assert.Contains(
             "needs a new token",
             await lab.RefusedAsync("db1", shop.WithTokens("ham4db-agent join m1:3000 --token TOKEN")),
             StringComparison.Ordinal
         );
+    }
+
+    private static async Task RemoveManagerAsync(Lab lab, Shop shop)
+    {
+        await shop.RunAsync("m1", "ham4db hosts remove m3");
+        await lab.UntilAsync("m3", "journalctl -b -u ham4db | grep 'm3 was removed'");
+    }
+
+    private static async Task ReturnAsync(Lab lab, Shop shop)
+    {
+        await shop.RunAsync("m1", "ham4db token");
+        await shop.RunAsync("db1", "ham4db-agent join m1:3000 --token TOKEN");
+        Assert.Contains(
+            "--confirm",
+            await lab.RefusedAsync("m1", "ham4db replica add db1 --cluster shop"),
+            StringComparison.Ordinal
+        );
+        await shop.RunAsync("m1", "ham4db replica add db1 --cluster shop --confirm");
+        shop.Servers.Add("db1");
     }
 }

@@ -64,14 +64,27 @@ internal sealed partial class Shop(Lab lab) : IDisposable
     }
 
     /// <summary>Each row is the time at which its insert began, and is printed once it is acknowledged.</summary>
-    public async Task StartWritingAsync(string address = "10.0.0.31", int port = 5000)
+    /// <param name="addresses">Where it tries to write; the router if there are none.</param>
+    public async Task StartWritingAsync(params string[] addresses)
     {
+        var port = addresses.Length == 0 ? 5000 : lab.Port;
+        var targets = string.Join(' ', addresses.DefaultIfEmpty("10.0.0.31"));
         var client = lab.IsPostgreSql
-            ? $"psql -Atq postgresql://shop:{Password}@{address}:{port}/shop -c"
-            : $"mariadb -h {address} -P {port} -u shop -p{Password} shop -e";
-        await lab.ControlAsync("client", $"{client} 'CREATE TABLE IF NOT EXISTS orders (id BIGINT PRIMARY KEY)'");
-        var loop =
-            $"while :; do id=$(date +%s%3N); timeout 15 {client} \"INSERT INTO orders VALUES ($id)\" 2>/dev/null && echo $id; sleep 0.1; done";
+            ? $"psql -Atq postgresql://shop:{Password}@$address:{port}/shop?connect_timeout=3 -c"
+            : $"mariadb --connect-timeout=3 -h $address -P {port} -u shop -p{Password} shop -e";
+        await lab.ControlAsync(
+            "client",
+            $"for address in {targets}; do {client} 'CREATE TABLE IF NOT EXISTS orders (id BIGINT PRIMARY KEY)' && exit; done; exit 1"
+        );
+        var loop = $"""
+            while sleep 0.1; do
+              id=$(date +%s%3N)
+              for address in {targets}; do
+                timeout 15 {client} "INSERT INTO orders VALUES ($id)" 2>/dev/null && echo $id && break
+              done
+            done
+            """;
+        await File.WriteAllTextAsync(Log, "", TestContext.Current.CancellationToken);
         _writer = await CompanionProcess.StartAsync([.. lab.Command, "client", loop], Log);
         await UntilWrittenAsync(DateTimeOffset.UtcNow);
     }

@@ -13,8 +13,6 @@ public sealed class Supplies : IAsyncLifetime
 
     private readonly TemporaryFolder _work = new();
 
-    public static bool RunsAll => Environment.GetEnvironmentVariable("HAM4DB_ALL_TESTS") == "1";
-
     public string Folder => _work.Path;
 
     public string Share => Path.Combine(Folder, "share");
@@ -26,6 +24,7 @@ public sealed class Supplies : IAsyncLifetime
     {
         var packages = Environment.GetEnvironmentVariable("HAM4DB_PACKAGES") ?? Path.Combine(Folder, "packages");
         var (archive, release) = await DebianArchive.FindArchiveAsync("The production test", CancellationToken.None);
+        var optional = LongMatrix.IsWanted ? "postgresql" : "";
         var names = Lab.Numbers.Select(host => $"10.0.0.{host.Value} {host.Key}");
         await File.WriteAllLinesAsync(Path.Combine(Folder, "names"), names);
         await RunAsync(
@@ -33,10 +32,7 @@ public sealed class Supplies : IAsyncLifetime
             [ -d {packages} ] || packaging/build.sh {packages} {Runtime}
             mkdir {Share}
             cp {packages}/*_$(dpkg --print-architecture).deb {Share}
-            cp -r packaging/ansible {Share}
-            tests/production/hosts.sh {Folder} image {archive} {release} mariadb-server mariadb-backup {(
-                RunsAll ? "postgresql" : ""
-            )}
+            tests/production/hosts.sh {Folder} image {archive} {release} mariadb-server mariadb-backup {optional}
             """
         );
     }
@@ -56,6 +52,14 @@ public sealed class Supplies : IAsyncLifetime
             cp {cache}/*.deb {Share}/released
             """
         );
+    }
+
+    /// <summary>No stable Debian has MySQL, so the hosts get the test servers' 8.4 as /mnt/mysql.</summary>
+    public async Task AddMySqlAsync()
+    {
+        await ServerBinaries.EnsureAsync(ServerFlavor.MySql84, progress: null, TestContext.Current.CancellationToken);
+        var installed = Path.Combine(Path.GetTempPath(), $"ham4db-{Environment.UserName}-mysql-server-8.4");
+        await RunAsync($"[ -d {Share}/mysql ] || cp -a {installed} {Share}/mysql");
     }
 
     public ValueTask DisposeAsync()

@@ -1,0 +1,252 @@
+namespace Ham4Db.Production.Tests;
+
+/// <summary>The setup commands beyond the manual's first example.</summary>
+public sealed class SetupTests(Supplies supplies)
+{
+    private const string Join = "ham4db-agent join m1:3000 --token TOKEN";
+    private const string Create = "ham4db create shop db1 db2 db3 --database shop";
+    private const string Files = "find /etc -type f ! -name reload -exec md5sum {} + | sort | md5sum";
+
+    private static readonly string[] Smallest = ["m1", "db1", "db2", "db3"];
+    private static readonly string[] Servers = ["10.0.0.11", "10.0.0.12", "10.0.0.13"];
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_wrong_token_a_wrong_host_and_a_closed_port_are_named_and_change_nothing(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab);
+        await lab.AddAsync([.. Smallest, "m2", "lb1"]);
+        await shop.RunAsync("m2", "ham4db init");
+        var foreign = shop.WithTokens(Join);
+        await shop.RunAsync("m1", "ham4db init");
+
+        await AssertRefusedAsync("db1", foreign, "another CA");
+        await AssertRefusedAsync(
+            "db1",
+            shop.WithTokens(Join).Replace("host.", "host.1", StringComparison.Ordinal),
+            "not valid"
+        );
+        await AssertRefusedAsync(
+            "db1",
+            Join.Replace("m1", "m9", StringComparison.Ordinal),
+            "cannot resolve the name m9"
+        );
+        await AssertRefusedAsync(
+            "db1",
+            Join.Replace("3000", "3001", StringComparison.Ordinal),
+            "Port 3001 of m1 does not respond"
+        );
+        await AssertRefusedAsync("db1", $"{Join} --address m1", "is a manager");
+        await shop.RunAsync("db1", Join);
+        await shop.RunAsync("db2", Join);
+        await AssertRefusedAsync("m1", Create, "db3 has not joined");
+        await shop.RunAsync("db3", Join);
+        foreach (var port in new[] { lab.Port, 15000, 15001 })
+        {
+            await lab.RunAsync("db3", $"nft insert rule inet filter input tcp dport {port} drop");
+            await AssertRefusedAsync("m1", Create, $"port {port}", unchanged: "db1");
+            await lab.RunAsync("db3", "systemctl reload nftables");
+        }
+
+        await lab.RunAsync(
+            "db3",
+            lab.IsPostgreSql ? "cd /; runuser -u postgres createdb shop" : "mariadb -e 'CREATE DATABASE shop'"
+        );
+        await lab.QueryAsync("db3", "CREATE TABLE kept (id INT PRIMARY KEY); INSERT INTO kept VALUES (7);");
+        await lab.QueryAsync(
+            "db3",
+            lab.IsPostgreSql ? "ALTER SYSTEM SET max_connections = 300" : "SET GLOBAL max_connections = 300"
+        );
+        await lab.RunAsync(
+            "db3",
+            lab.IsPostgreSql
+                ? "echo 'host all own all md5' >>/etc/postgresql/15/main/pg_hba.conf"
+                : "printf '[mysqld]\\nmax_connections = 300\\n' >/etc/mysql/conf.d/own.cnf"
+        );
+        await AssertRefusedAsync("m1", Create, "db3 holds data", unchanged: "db1");
+        await shop.RunAsync("m1", "ham4db create shop db3 db1 db2");
+        Assert.Equal("7", await lab.QueryAsync("db1", "SELECT id FROM kept"));
+        Assert.Equal(
+            "300",
+            await lab.QueryAsync("db1", lab.IsPostgreSql ? "SHOW max_connections" : "SELECT @@max_connections")
+        );
+        await lab.RunAsync(
+            "db1",
+            lab.IsPostgreSql ? "tail -n 1 /etc/postgresql/15/main/pg_hba.conf | grep -x 'host all own all md5'" : ":"
+        );
+
+        await AssertRefusedAsync("db2", $"{Join} --address db1 --replace", "Another host has joined as db1");
+        await lab.RunAsync("lb1", "nft insert rule inet filter input tcp dport 9999 drop");
+        var before = await lab.RunAsync("lb1", "cat /etc/haproxy/haproxy.cfg");
+        Assert.Contains(
+            "port 9999",
+            await lab.RefusedAsync("lb1", shop.WithTokens(Manual.Commands.Single(line => line.Host == "lb1").Command)),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(before, await lab.RunAsync("lb1", "cat /etc/haproxy/haproxy.cfg"));
+
+        async Task AssertRefusedAsync(string host, string command, string cause, string? unchanged = null)
+        {
+            var files = await lab.RunAsync(unchanged ?? host, Files);
+            Assert.Contains(cause, await lab.RefusedAsync(host, shop.WithTokens(command)), StringComparison.Ordinal);
+            Assert.Equal(files, await lab.RunAsync(unchanged ?? host, Files));
+        }
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task Every_command_survives_being_killed_and_repeated(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab);
+        await lab.AddAsync([.. Smallest, "m2", "lb1"]);
+        foreach (var (host, command) in Manual.Commands.Where(line => lab.Hosts.Contains(line.Host)).SkipLast(1))
+        {
+            // A creation continues in the manager, so that is killed too.
+            var killsManager = command == Create ? "systemctl kill --signal=KILL ham4db; sleep 6" : ":";
+            var delays = command == Create ? "3 4 5" : "0.2 0.4 0.6 1 2 4";
+            await lab.RunAsync(
+                host,
+                $"for delay in {delays}; do timeout --signal=KILL $delay {shop.WithTokens(command)} || true; {killsManager}; done"
+            );
+            await lab.UntilAsync("m1", command == Create ? "ham4db hosts" : "true");
+            await shop.RunAsync(host, command);
+            Assert.Contains("already", await shop.RunAsync(host, command), StringComparison.Ordinal);
+        }
+
+        await shop.StartWritingAsync();
+        await shop.SurviveAsync("interrupted rotation", async () =>
+        {
+            await lab.RunAsync(
+                "m1",
+                "timeout --signal=KILL 3 ham4db rotate-passwords shop || systemctl kill --signal=KILL ham4db"
+            );
+            await shop.RunAsync("m2", "ham4db rotate-passwords shop");
+        });
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql"), LongData("mysql")]
+    public async Task An_asynchronous_cluster_is_protected_under_writes(string engine)
+    {
+        await (engine == "mysql" ? supplies.AddMySqlAsync() : Task.CompletedTask);
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { Password = ByHand.Password };
+        await lab.AddAsync(Smallest);
+        await ByHand.ReplicateAsync(lab);
+        await lab.QueryAsync(
+            "db1",
+            lab.IsPostgreSql
+                ? "CREATE ROLE reports LOGIN SUPERUSER"
+                : "CREATE USER reports; GRANT ALL ON *.* TO reports"
+        );
+        await shop.StartWritingAsync(Servers);
+        await JoinAsync(shop);
+        await lab.RunAsync("db3", ByHand.ChangeSource(lab, "10.0.0.11"));
+        await lab.UntilAsync(
+            "m1",
+            "{ ham4db protect shop db1 db2 db3 --dry-run 2>&1 || true; } | grep 'db3 replicates from 10.0.0.11'"
+        );
+        await lab.RunAsync("db3", ByHand.ChangeSource(lab, "db1"));
+
+        await shop.SurviveAsync("protect", async () =>
+        {
+            Assert.Contains(
+                "'reports'",
+                await lab.RefusedAsync("m1", "ham4db protect shop db1 db2 db3"),
+                StringComparison.Ordinal
+            );
+            await lab.QueryAsync(await shop.FindPrimaryAsync(), "DROP USER reports");
+            await shop.RunAsync("m1", "ham4db protect shop");
+        });
+        await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_lost_store_is_replaced_without_changing_what_applications_use(string engine)
+    {
+        const string Router = "ham4db router add shop --haproxy --manager m1:3000 --token TOKEN";
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab);
+        await lab.AddAsync([.. Smallest, "lb1"]);
+        await JoinAsync(shop);
+        await shop.RunAsync("m1", Create);
+        await shop.RunAsync("lb1", Router);
+        await shop.StartWritingAsync();
+
+        await shop.SurviveAsync("lost store", async () =>
+        {
+            await lab.RunAsync("m1", "systemctl stop ham4db; rm -r /var/lib/ham4db/*");
+            await JoinAsync(shop);
+            await shop.RunAsync("m1", "ham4db protect shop db1 db2 db3");
+            await shop.RunAsync("lb1", Router);
+        });
+        await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
+    [LongFact]
+    public async Task MySQL_is_created_with_the_operators_own_CA()
+    {
+        await supplies.AddMySqlAsync();
+        await using var lab = new Lab(supplies, "mysql");
+        using var shop = new Shop(lab);
+        await lab.AddAsync(Smallest);
+        await lab.RunAsync(
+            "m1",
+            "openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=Example -days 365 -keyout own.key -out own.pem 2>/dev/null"
+        );
+        await JoinAsync(shop, "--ca-cert own.pem --ca-key own.key");
+        await shop.RunAsync("m1", Create);
+        await shop.StartWritingAsync(Servers);
+
+        Assert.Equal(
+            "issuer=CN = Example",
+            await lab.RunAsync("db2", "openssl x509 -noout -issuer -in /etc/ham4db/host/host.pem")
+        );
+        await shop.SurviveAsync("password rotation", () => shop.RunAsync("m1", "ham4db rotate-passwords shop"));
+        await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task The_released_packages_are_upgraded_under_writes_and_their_cluster_is_protected(string engine)
+    {
+        await supplies.AddReleasedAsync();
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { Password = ByHand.Password };
+        await lab.AddAsync(Smallest, "/mnt/released");
+        await ByHand.ReplicateAsync(lab);
+        await ByHand.ManageAsync(lab);
+        await shop.StartWritingAsync(Servers);
+        await lab.UntilAsync("m1", $"{ByHand.Cli("status")} | grep '1 cluster, 3 instances'");
+        await lab.RunAsync("m1", ByHand.Cli($"alias db1:{lab.Port} shop"));
+
+        foreach (var host in Smallest)
+        {
+            await lab.InstallAsync(host);
+            await shop.UntilWrittenAsync(DateTimeOffset.UtcNow);
+        }
+
+        await lab.UntilAsync("m1", $"[ $({ByHand.Cli("check shop")} | grep -c 'can call the agent') = 3 ]");
+        var advice = await lab.RefusedAsync("m1", "ham4db init");
+        var token = advice
+            .Split('\n')
+            .Single(line => line.Contains("in AccessTokens", StringComparison.Ordinal))
+            .Split(':', 2)[1];
+        await lab.RunAsync(
+            "m1",
+            $"""sed -i 's|"AccessTokens": .|"AuthorityFolder": "/etc/ham4db/authority", & {token},|; s|"AccessRoles": .|& "token:admin": "admin",|' /etc/ham4db/ham4db.conf.json"""
+        );
+        await shop.SurviveAsync("protect", async () =>
+        {
+            await JoinAsync(shop, joinOptions: "--replace");
+            await shop.RunAsync("m1", "ham4db protect shop");
+        });
+    }
+
+    private static async Task JoinAsync(Shop shop, string initOptions = "", string joinOptions = "")
+    {
+        await shop.RunAsync("m1", $"ham4db init {initOptions}");
+        foreach (var server in shop.Servers)
+        {
+            await shop.RunAsync(server, $"{Join} {joinOptions}");
+        }
+    }
+}
