@@ -72,7 +72,7 @@ public sealed class CommandLineTests
     {
         var help = (await CliRun.OfAsync(["--help", "--all"])).Output;
         var groups = help[
-            help.IndexOf("Inspect:", StringComparison.Ordinal)..help.IndexOf("\n\nOptions:", StringComparison.Ordinal)
+            help.IndexOf("Set up:", StringComparison.Ordinal)..help.IndexOf("\n\nOptions:", StringComparison.Ordinal)
         ]
             .Split("\n\n")
             .Select(group => group.Split('\n'))

@@ -149,11 +149,8 @@ public sealed class SetupTests(Supplies supplies)
 
         await shop.SurviveAsync("protect", async () =>
         {
-            Assert.Contains(
-                "'reports'",
-                await lab.RefusedAsync("m1", "ham4db protect shop db1 db2 db3"),
-                StringComparison.Ordinal
-            );
+            var refusal = await lab.RefusedAsync("m1", "ham4db protect shop db1 db2 db3");
+            Assert.True(refusal.Contains("'reports'", StringComparison.Ordinal), refusal);
             await lab.QueryAsync(await shop.FindPrimaryAsync(), "DROP USER reports");
             await shop.RunAsync("m1", "ham4db protect shop");
         });

@@ -10,6 +10,9 @@ namespace Ham4Db.Cli.Demo;
 /// <summary>Five servers of an engine that replicate from each other, and their agents.</summary>
 internal sealed class DemoCluster : IAsyncDisposable
 {
+    // A former MySQL primary that has diverged is rebuilt with it.
+    private const string ClonePlugin = "plugin-load-add=mysql_clone.so";
+
     // A primary, two standbys, and one below each of these.
     private static readonly TopologyLayout Layout = new([-1, 0, 0, 1, 2]);
 
@@ -118,7 +121,10 @@ internal sealed class DemoCluster : IAsyncDisposable
                         Flavor = engine == DemoEngine.MySql ? ServerFlavor.MySql : ServerFlavor.MariaDb,
                         ExtraSettings = Enumerable
                             .Range(0, TopologyLayout.FiveNodes.SourceOf.Count)
-                            .ToDictionary(i => i, _ => Durable),
+                            .ToDictionary(
+                                i => i,
+                                _ => engine == DemoEngine.MySql ? [.. Durable, ClonePlugin] : Durable
+                            ),
                         Progress = progress,
                     },
                     cancellationToken

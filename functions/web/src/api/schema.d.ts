@@ -70,7 +70,10 @@ export interface components {
             needsServer?: null | boolean;
             /** @description Why the agent's server is not the one at its address. Such a heartbeat registers nothing. */
             identityProblem?: null | string;
-            /** @description When the agent's certificate expires, if its renewal is overdue. */
+            /**
+             * Format: date-time
+             * @description When the agent's certificate expires, if its renewal is overdue.
+             */
             certificateExpiresAt?: null | string;
         };
         /**
@@ -375,8 +378,6 @@ export interface components {
         };
         /** @description An instance as the cluster knows it: its last good snapshot and how the latest probes went. */
         ClusterMember: {
-            /** @description An operator took it out of the cluster while the primary kept working, so it is no rival of a primary. */
-            hasDeparted?: boolean;
             /** @description The last good snapshot. */
             snapshot: components["schemas"]["InstanceSnapshot"];
             /** @description The latest probe that ended succeeded. What the snapshot says is current. */
@@ -396,12 +397,15 @@ export interface components {
             isUnseen?: boolean;
             /** @description The configuration names it, so that though it is IsUnseen it is known to belong here. */
             isExpected?: boolean;
-            /** @description It took writes as a primary until it restarted, and has been read-only since: its own configuration says so, and nobody who would. */
+            /** @description It is the primary, and is read-only because of a restart or an unfinished undo, not by an operator's choice. */
             restartedReadOnly?: boolean;
             /** @description How many restarts were noticed. A setting that changed without one was changed by an operator. */
             restarts?: number;
-            /** @description The latest probe before its last noticed restart, by the manager's clock; null if none was noticed. */
-            startedAfter?: string | null;
+            /**
+             * Format: date-time
+             * @description The latest probe before its last noticed restart, by the manager's clock; null if none was noticed.
+             */
+            startedAfter?: null | string;
             /** @description It had no source before and after its last restart, which therefore discarded no relay log. */
             hadNoSourceAtRestart?: boolean;
             /** @description It was a replica, and has been read-only without a source since a restart. */
@@ -435,6 +439,8 @@ export interface components {
             isDemoted?: boolean;
             /** @description It is demoted, nobody has seen it read-only since, and it is not known to be down. */
             isUnfenced?: boolean;
+            /** @description An operator took it out of the cluster while the primary kept working, so it is no rival of a primary. */
+            hasDeparted?: boolean;
             /** @description It was demoted, and has transactions that its successor lacks. */
             isDiverged?: boolean;
             /** @description It answers on open connections, and the periodic check could not open a new one. */
@@ -453,19 +459,12 @@ export interface components {
             isSilent?: boolean;
             /** @description The epoch of the latest promotion that the manager knew of when it began the probe of Snapshot; null if that was not recorded. */
             probedAfterEpoch?: null | number;
-            /** @description The recovery that was promoting this server when a probe found it restarted read-only; null for none. */
+            /** @description Always null. It remains for clients of the API. */
             restartedDuringRecovery?: null | string;
             /** @description The clock that this member's times were read from; null if that was not recorded. */
             clock?: components["schemas"]["ClockMark"] | null;
             /** @description Address. */
             key?: components["schemas"]["InstanceKey"];
-        };
-        /** @description Rules of analysis and planning that are in force for a cluster. */
-        ClusterRules: {
-            /** @description Thresholds of the analysis. */
-            analysis: components["schemas"]["AnalysisPolicy"];
-            /** @description Rules for choosing a new primary. */
-            recovery: components["schemas"]["RecoveryPolicy"];
         };
         /** @description Whether a cluster has the setup that the guarantees are made for. It is independent of the cluster's health. */
         ClusterProtection: {
@@ -473,6 +472,13 @@ export interface components {
             isProtected: boolean;
             /** @description What it lacks, in the order of the conditions. What is unknown counts as lacking. */
             lacks: components["schemas"]["ProtectionLack"][];
+        };
+        /** @description Rules of analysis and planning that are in force for a cluster. */
+        ClusterRules: {
+            /** @description Thresholds of the analysis. */
+            analysis: components["schemas"]["AnalysisPolicy"];
+            /** @description Rules for choosing a new primary. */
+            recovery: components["schemas"]["RecoveryPolicy"];
         };
         /** @description What people set for a cluster. */
         ClusterSettings: {
@@ -634,6 +640,26 @@ export interface components {
          * @enum {string}
          */
         DataLossPolicy: "none" | "prefer" | "require";
+        /** @description A request for a database and an account that owns it. */
+        DatabaseBody: {
+            /** @description The name of both. */
+            name?: null | string;
+        };
+        /** @description How to connect to a database. */
+        DatabaseView: {
+            /** @description mysql or postgresql. */
+            scheme: string;
+            /** @description The name of the database and its account. */
+            name: string;
+            /** @description The account's password. */
+            password: string;
+            /** @description The cluster's servers, as host:port. */
+            servers: string[];
+            /** @description Where its routers lead to the primary, as host:port. */
+            routers: string[];
+            /** @description Every server has a certificate of the managers' CA. */
+            usesTls: boolean;
+        };
         /** @description An event on its way to a webhook, or given up. */
         DeliveryView: {
             /** @description Id of the delivery. */
@@ -663,10 +689,6 @@ export interface components {
         };
         /** @description A primary that lost its role. Until it has rejoined it is made read-only whenever it is seen writable. */
         DemotedInstance: {
-            /** @description It was a candidate that lost its source in an aborted promotion. */
-            isStranded?: boolean;
-            /** @description It lost its role in a protected cluster, without loss: what only it has was never acknowledged. */
-            wasProtected?: boolean;
             /** @description Its address. */
             key: components["schemas"]["InstanceKey"];
             /** @description Its server id, by which MySQL's and MariaDB's servers are still told when their address has changed; may be empty. */
@@ -710,7 +732,11 @@ export interface components {
             isUnfenced?: boolean;
             /** @description The manager's clock at the demotion; null in rows of releases that did not record it. */
             clock?: components["schemas"]["ClockMark"] | null;
-            /** @description A rebuild was started, so no automatic one follows. */
+            /** @description It was a candidate that lost its source in an aborted promotion. */
+            isStranded?: boolean;
+            /** @description It lost its role in a protected cluster, without loss: what only it has was never acknowledged. */
+            wasProtected?: boolean;
+            /** @description A rebuild was started. Outside a protected cluster, no automatic one follows. */
             wasRebuildTried?: boolean;
             /** @description Its failover gave way to it, promoted no replica, and then found its data stale. */
             returnedStale?: boolean;
@@ -741,16 +767,16 @@ export interface components {
         };
         /** @description The source and the settings that a member should have as a replica. */
         DesiredMember: {
-            /** @description A recovery stopped its replication, and it has not been seen started since. */
-            wasInterrupted?: boolean;
-            /** @description It stopped replicating and became writable while the primary kept working. */
-            hasDeparted?: boolean;
             /** @description The member. */
             key: components["schemas"]["InstanceKey"];
             /** @description Its source; null while it is a primary. */
             source?: components["schemas"]["InstanceKey"] | null;
             /** @description The former primary that it still followed after it missed a change of the primary; null for none. */
             formerSource?: components["schemas"]["InstanceKey"] | null;
+            /** @description A recovery stopped its replication, and it has not been seen started since. */
+            wasInterrupted?: boolean;
+            /** @description It stopped replicating and became writable while the primary kept working. */
+            hasDeparted?: boolean;
             /** @description It is read-only. */
             isReadOnly?: boolean;
             /** @description It is read-only for privileged accounts too. */
@@ -1251,6 +1277,66 @@ export interface components {
              */
             replayedAt?: null | string;
         };
+        /** @description A database account that an agent needs. */
+        HostLogin: {
+            /** @description agent, replica, or spare for one that a rotation is introducing or retiring. */
+            use: string;
+            /** @description Its name. */
+            user: string;
+            /** @description Its password. */
+            password: string;
+        };
+        /** @description What a host's agent reports about its certificate. */
+        HostReportBody: {
+            /**
+             * Format: date-time
+             * @description When it expires; null to request a new one.
+             */
+            certificateExpiresAt?: null | string;
+        };
+        /** @description The settings of a host's agent. */
+        HostSettingsView: {
+            /** @description A new certificate; null if the present one stays. */
+            certificate: null | string;
+            /** @description The URLs of the managers. */
+            managers: string[];
+            /** @description Replication verifies the source's certificate. */
+            usesTls: boolean;
+            /** @description The accounts of the host's cluster; empty if it is in none. */
+            logins: components["schemas"]["HostLogin"][];
+        };
+        /** @description A host that has joined. A router is listed once for each of its clusters. */
+        HostView: {
+            /** @description Its name or address. */
+            name: string;
+            /** @description database, manager or router. */
+            kind: string;
+            /** @description mariadb, mysql, postgresql or opengauss; empty unless it is a database host. */
+            engine: string;
+            /** @description The port of its server, its API, or the router's way to the primary. */
+            port: number;
+            /** @description Its cluster; empty for none. */
+            cluster: string;
+            /**
+             * Format: date-time
+             * @description When it joined.
+             */
+            joinedAt: string;
+            /**
+             * Format: date-time
+             * @description When the latest certificate of a database host expires.
+             */
+            certificateExpiresAt: null | string;
+            /** @description It was removed. */
+            isRemoved: boolean;
+        };
+        /** @description The hosts that have joined. */
+        HostsView: {
+            /** @description The manager has a CA, so hosts can join. */
+            isEnabled: boolean;
+            /** @description The hosts, by name. */
+            hosts: components["schemas"]["HostView"][];
+        };
         /** @description An alert because of which nothing was probed. */
         IgnoredAlert: {
             /** @description What it calls itself. */
@@ -1451,6 +1537,67 @@ export interface components {
             /** @description A failover took its role away, and it cannot rejoin because of transactions that only it has. */
             isInvalidated?: boolean;
         };
+        /** @description A database host that joins. */
+        JoinHostBody: {
+            /** @description The join token. */
+            token: null | string;
+            /** @description Its name or address. */
+            name: null | string;
+            /** @description mariadb, mysql, postgresql or opengauss. */
+            engine: null | string;
+            /** @description The port of its server. */
+            port: null | number;
+            /** @description Its SubjectPublicKeyInfo, in Base64. */
+            publicKey: null | string;
+            /** @description The token with which its agent will call managers; at least 32 characters. */
+            hostToken: null | string;
+        };
+        /** @description A manager that joins. */
+        JoinManagerBody: {
+            /** @description A join token for managers. */
+            token: null | string;
+            /** @description Its name or address. */
+            name: null | string;
+        };
+        /** @description An HAProxy that joins. */
+        JoinRouterBody: {
+            /** @description The join token. */
+            token: null | string;
+            /** @description Its name or address. */
+            name: null | string;
+            /** @description The cluster that it is to serve. */
+            cluster: null | string;
+            /** @description Where applications reach the primary; null for the next free one from 5000. */
+            port: null | number;
+            /** @description Where managers reach the runtime API. */
+            adminPort: null | number;
+            /** @description The SHA-256 of its certificate. */
+            fingerprint: null | string;
+        };
+        /** @description A request for a join token. */
+        JoinTokenBody: {
+            /** @description It admits a manager instead of database hosts and routers. */
+            isForManager?: null | boolean;
+        };
+        /** @description A join token. */
+        JoinTokenView: {
+            /** @description The token. It also identifies the managers' CA. */
+            token: string;
+            /** @description The address to join, as host:port. */
+            manager: string;
+            /**
+             * Format: date-time
+             * @description When it expires.
+             */
+            expiresAt: string;
+        };
+        /** @description What a host needs before it joins. */
+        JoinView: {
+            /** @description The certificates of the managers' CA. A join token holds their hash. */
+            authority: string;
+            /** @description The URLs of the managers. */
+            managers: string[];
+        };
         /** @description Whether a scheduled event was enabled on a primary. Replicas show every event as disabled. */
         KnownEvent: {
             /** @description A hash of its schema, name and creation time, which are the same on every server. */
@@ -1549,6 +1696,15 @@ export interface components {
              */
             endsAt: string;
         };
+        /** @description What all managers share. */
+        ManagerSecretsView: {
+            /** @description The CA's key. */
+            authorityKey: string;
+            /** @description The key that encrypts stored passwords. */
+            secret: string;
+            /** @description The address of the store. */
+            storage: string;
+        };
         /** @description A manager, and whether it is running. */
         ManagerStateView: {
             /** @description Its name. A manager that shares its store has another one after each start. */
@@ -1561,7 +1717,10 @@ export interface components {
             isLead: boolean;
             /** @description Its version. */
             version: string;
-            /** @description Its last sign of life (UTC, by its own clock). */
+            /**
+             * Format: date-time
+             * @description Its last sign of life (UTC, by its own clock).
+             */
             seenAt: string;
         };
         /** @description A manager that shares the store with others. */
@@ -1581,19 +1740,6 @@ export interface components {
             startedAt: string;
             /** @description It could not reach some databases lately, and left them to others. */
             seesLess: boolean;
-        };
-        /** @description What the server at an agent's address has reported. The agent compares its own server with it. */
-        NamedServer: {
-            /** @description Its system identifier or server UUID; empty if it has none. */
-            identifier: string;
-            /** @description Its server_id; 0 if it has none. */
-            serverNumber: number;
-            /** @description Its data directory; empty if that is unknown. */
-            dataFolder: string;
-            /** @description When its process started; null if that is unknown. */
-            startedAtUnixMicroseconds: null | number;
-            /** @description How long ago the server may have said so. */
-            maxAgeSeconds: number;
         };
         /** @description Who the caller is, and what they may do. */
         MeView: {
@@ -1636,6 +1782,19 @@ export interface components {
             keptSeconds: number;
             /** @description The points, the oldest first. Spans without a probe have none. */
             points: components["schemas"]["MeasuredSpan"][];
+        };
+        /** @description What the server at an agent's address has reported. The agent compares its own server with it. */
+        NamedServer: {
+            /** @description Its system identifier or server UUID; empty if it has none. */
+            identifier: string;
+            /** @description Its server_id; 0 if it has none. */
+            serverNumber: number;
+            /** @description Its data directory; empty if that is unknown. */
+            dataFolder: string;
+            /** @description When its process started; null if that is unknown. */
+            startedAtUnixMicroseconds: null | number;
+            /** @description How long ago the server may have said so. */
+            maxAgeSeconds: number;
         };
         /** @description An operation that is asked for. */
         OperationBody: {
@@ -1945,7 +2104,7 @@ export interface components {
         PromotionRule: "must" | "prefer" | "neutral" | "preferNot" | "mustNot";
         /** @description One thing that a cluster lacks to be protected. */
         ProtectionLack: {
-            /** @description Its stable name, such as `no-agent`. */
+            /** @description Its stable name, such as no-agent. */
             code: string;
             /** @description What is missing or unknown. */
             description: string;
@@ -2086,8 +2245,6 @@ export interface components {
         RecoveryKind: "deadPrimary" | "plannedTakeover" | "deadIntermediate" | "deadGroupMember" | "semiSyncReplicas" | "readOnlyPrimary" | "duplicatePrimary" | "deadStandby";
         /** @description What a recovery would do: shown as a what-if and executed as it is. */
         RecoveryPlan: {
-            /** @description When the candidate's server process started, by its own clock; null if unknown. */
-            candidateStartedAt?: string | null;
             /** @description Why. */
             kind: components["schemas"]["RecoveryKind"];
             /** @description The cluster. */
@@ -2102,6 +2259,11 @@ export interface components {
             oldPrimary: components["schemas"]["InstanceKey"];
             /** @description The instance that takes over: the new primary, the source that most of the replicas get, or the primary itself where it stays; null when none may. */
             candidate?: components["schemas"]["InstanceKey"] | null;
+            /**
+             * Format: date-time
+             * @description When the candidate's server process started, by its own clock; null if unknown.
+             */
+            candidateStartedAt?: null | string;
             /** @description For every other instance of the cluster, whether it was chosen and why not. */
             verdicts?: components["schemas"]["CandidateVerdict"][];
             /** @description What would be lost. */
@@ -2155,6 +2317,8 @@ export interface components {
             overwritten?: unknown[];
             /** @description An account of replication is configured, so that it need not be read from an instance. */
             hasReplicationCredentials?: boolean;
+            /** @description The replication account that a password rotation has replaced; null for none. */
+            retiredReplicationUser?: null | string;
             /** @description Making a MySQL server read-only also sets super_read_only. */
             usesSuperReadOnly?: boolean;
             /** @description Check that replication filters of source and replica agree. */
@@ -2453,6 +2617,15 @@ export interface components {
             /** @description It ends before the next server. */
             isCancelRequested: boolean;
         };
+        /** @description A cluster that a router is to serve. */
+        RoutedClusterView: {
+            /** @description Its name. */
+            name: string;
+            /** @description Where applications reach the primary. The next port leads to the replicas. */
+            port: number;
+            /** @description Its servers, as host:port. */
+            servers: string[];
+        };
         /** @description The settings of a replica at one probe. */
         SeenSettings: {
             /** @description Its Restarts at that probe. */
@@ -2566,6 +2739,48 @@ export interface components {
              * @description When (UTC); null for never.
              */
             changedAt: null | string;
+        };
+        /**
+         * @description What a change of the setup achieves.
+         * @enum {string}
+         */
+        SetupAction: "create" | "protect" | "add" | "remove" | "rotate";
+        /** @description A change of a cluster's setup. */
+        SetupBody: {
+            /** @description What to do. */
+            action?: components["schemas"]["SetupAction"] | null;
+            /** @description The joined hosts. The first host of a new cluster keeps its data. */
+            hosts?: null | string[];
+            /** @description For two servers: whether commits block or degrade while one is down. */
+            whenTooFew?: components["schemas"]["ShortfallPolicy"] | null;
+            /** @description For add: the data that the hosts hold may be replaced. */
+            confirm?: null | boolean;
+        };
+        /**
+         * @description The state of a change.
+         * @enum {string}
+         */
+        SetupState: "planned" | "running" | "succeeded" | "failed";
+        /** @description The plan or progress of a change of the setup. */
+        SetupView: {
+            /** @description The cluster. */
+            name: string;
+            /** @description What was requested. */
+            action: components["schemas"]["SetupAction"];
+            /** @description The hosts that the request named. */
+            hosts: string[];
+            /** @description Its state. */
+            state: components["schemas"]["SetupState"];
+            /** @description Its steps. */
+            steps: string[];
+            /** @description The number of completed steps. */
+            completed: number;
+            /** @description What it waits for, or why it failed. */
+            message: string;
+            /** @description What the operator should know. */
+            notes: string[];
+            /** @description Why a planned change cannot start. */
+            refusals: string[];
         };
         /**
          * @description What happens while too few replicas can acknowledge commits.
