@@ -15,7 +15,8 @@ internal static partial class DataLock
     private const short WriteLock = 1;
     private const short Unlocked = 2;
 
-    private static readonly string[] LockedFiles = ["aria_log_control", "ibdata1", "mysql.ibd"];
+    // MySQL loses the locks of the files that its clone plugin has read for another server, but never copies ibtmp1.
+    private static readonly string[] LockedFiles = ["aria_log_control", "ibdata1", "mysql.ibd", "ibtmp1"];
 
     // A server that cannot be seen counts as running.
     private static DatabaseProcess Unknown => new() { Alive = true, State = "?" };
