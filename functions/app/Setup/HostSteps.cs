@@ -54,6 +54,9 @@ internal sealed class HostSteps(
         {
             Step = SetupStep.SetupConfigure,
             Installs = attempt.Cluster.Installed.Contains(attempt.Step.Host),
+            Restarts = HostSurvey.RestartsFirst(
+                answers[attempt.Hosts.ToList().FindIndex(host => host.Name == attempt.Step.Host)]
+            ),
             KeepsName = answers.Any(answer => answer.CommitsWait || answer.Problems.Count > 0),
         };
         await agents.ChangeAsync(attempt.Host, request, attempt.Cancellation);

@@ -14,6 +14,9 @@ internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, Ham4DbOpt
             ? "its running settings stay as they are"
             : string.Join(", ", answer.Changes.Select(AgentFailures.Clean));
 
+    /// <summary>A rolling restart needs a replica that could be promoted, so one without a binary log cannot wait for it.</summary>
+    public static bool RestartsFirst(SetupAnswer answer) => answer.IsReplica && answer.Changes.Contains("log_bin=ON");
+
     /// <param name="plan">Gets the refusals.</param>
     /// <param name="installs">The hosts that are to get their address, identity and TLS.</param>
     /// <param name="cancellationToken">Gives up.</param>

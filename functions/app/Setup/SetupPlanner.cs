@@ -318,7 +318,8 @@ internal sealed partial class SetupPlanner(
         plan.UsesTls |= answers.Values.All(answer => answer.IsInstalled);
         foreach (var host in plan.Hosts)
         {
-            plan.Add(SetupTaskKind.Configure, $"Configure {host}: {HostSurvey.Changes(answers[host])}.", host);
+            var action = HostSurvey.RestartsFirst(answers[host]) ? "Configure and restart" : "Configure";
+            plan.Add(SetupTaskKind.Configure, $"{action} {host}: {HostSurvey.Changes(answers[host])}.", host);
         }
 
         if (plan.Existing?.Accounts is null)
