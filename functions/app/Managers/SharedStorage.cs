@@ -11,6 +11,9 @@ public static class SharedStorage
     /// <summary>Name of the copy's file in the data folder.</summary>
     public const string CopyFile = "fleet-copy.db";
 
+    // Demotions that lie further apart belong to different failures of the server.
+    private static readonly TimeSpan SameFailure = TimeSpan.FromMinutes(1);
+
     private static readonly CopiedTables Tables = new(
         All:
         [
@@ -94,6 +97,10 @@ public static class SharedStorage
             merged = merged with { Term = promoted };
         }
 
+        // A place that only saw the other's promotion could not judge the loss, so its demotion allows no rebuild.
+        var judged = Read(row.Ours).Demoted.Concat(Read(row.Theirs).Demoted).Where(d => d.WasProtected).ToList();
+        merged = merged with { Demoted = [.. merged.Demoted.Select(d => PreferJudged(d, judged))] };
+
         if (merged.ActiveRecovery is not { } kept || kept.Kind.ChangesPrimary())
         {
             return merged;
@@ -125,4 +132,13 @@ public static class SharedStorage
             ],
             Epoch = merged.ActiveRecovery?.Epoch ?? merged.ActiveOperation?.Epoch ?? merged.Epoch,
         };
+
+    private static DemotedInstance PreferJudged(DemotedInstance demoted, List<DemotedInstance> judged) =>
+        demoted.WasProtected
+            ? demoted
+            : judged.Find(other =>
+                other.Key == demoted.Key
+                && other.Successor == demoted.Successor
+                && (other.At - demoted.At).Duration() < SameFailure
+            ) ?? demoted;
 }

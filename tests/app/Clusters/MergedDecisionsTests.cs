@@ -63,6 +63,33 @@ public sealed class MergedDecisionsTests
         }
     }
 
+    [Theory]
+    [InlineData("db-2", 2, "promoted")]
+    [InlineData("db-3", 2, "watched")]
+    [InlineData("db-2", 600, "watched")]
+    public void The_demotion_of_the_manager_that_promoted_survives_the_merge(string successor, int seconds, string uid)
+    {
+        var promoted = Demoting("promoted", "db-2", Then, wasProtected: true);
+        var watched = Demoting("watched", successor, Then.AddSeconds(seconds), wasProtected: false);
+
+        var merged = SharedStorage.KeepPromotion(new(Before: null, promoted, watched, Merged: watched));
+
+        Assert.Equal(uid, Assert.Single(merged.Demoted).RecoveryUid);
+    }
+
+    private static string Demoting(string uid, string successor, DateTimeOffset at, bool wasProtected)
+    {
+        var demotion = new DemotedInstance
+        {
+            Key = new(DatabaseEngine.MySql, "db-1", 3306),
+            Successor = new InstanceKey(DatabaseEngine.MySql, successor, 3306),
+            RecoveryUid = uid,
+            At = at,
+            WasProtected = wasProtected,
+        };
+        return FleetJson.Write(new ClusterState { Demoted = [demotion] });
+    }
+
     private static string Running(string uid, RecoveryKind kind, long epoch) =>
         FleetJson.Write(
             new ClusterState
