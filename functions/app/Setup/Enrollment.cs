@@ -83,6 +83,9 @@ internal sealed partial class Enrollment(
     public Task StartingAsync(CancellationToken cancellationToken) =>
         IsEnabled ? RefreshAsync(cancellationToken) : Task.CompletedTask;
 
+    public override Task StartAsync(CancellationToken cancellationToken) =>
+        IsEnabled ? base.StartAsync(cancellationToken) : Task.CompletedTask;
+
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -97,7 +100,7 @@ internal sealed partial class Enrollment(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        while (IsEnabled)
+        while (!stoppingToken.IsCancellationRequested)
         {
             await Task.Delay(ReadEvery, time, stoppingToken);
             await RefreshAsync(stoppingToken);

@@ -52,13 +52,17 @@ public sealed class OpenApiTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFl
                 "it has no name of its own"
             );
             Check(operation.GetProperty("summary").GetString()!.EndsWith('.'), "its summary is no sentence");
+
+            // A host that joins has no role yet, and shows a join token instead.
+            var role = operation.GetProperty("x-ham4db-role").GetString();
+            var isForJoining =
+                operation.GetProperty("operationId").GetString()
+                is "GetJoin"
+                    or "JoinHost"
+                    or "JoinManager"
+                    or "JoinRouter";
             Check(
-                operation.GetProperty("x-ham4db-role").GetString()
-                    is "known"
-                        or "agent"
-                        or "viewer"
-                        or "operator"
-                        or "admin",
+                isForJoining ? role == "none" : role is "known" or "agent" or "viewer" or "operator" or "admin",
                 "it names no role"
             );
             var parameters = operation.TryGetProperty("parameters", out var all) ? all.EnumerateArray().ToList() : [];

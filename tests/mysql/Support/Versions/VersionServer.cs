@@ -232,10 +232,15 @@ internal sealed partial class VersionServer : IAsyncDisposable
                     .Append(new("Uptime", "86400"))
                     .Append(new("Rpl_semi_sync_slave_status", "ON"))
                     .Append(new("Rpl_semi_sync_replica_status", "ON"))
-                    .Where(pair => condition.Contains($"'{pair.Key}'", StringComparison.OrdinalIgnoreCase))
+                    .Where(pair => IsListed(pair.Key, condition))
                     .Select(pair => (IReadOnlyList<string?>)[pair.Key, pair.Value]),
             ]
         );
+
+    private static bool IsListed(string name, string condition) =>
+        condition.EndsWith("%'", StringComparison.Ordinal)
+            ? name.StartsWith(condition[1..^2], StringComparison.OrdinalIgnoreCase)
+            : condition.Contains($"'{name}'", StringComparison.OrdinalIgnoreCase);
 
     private static FakeAnswer Row(string[] columns, Func<string, string?> value) =>
         new(

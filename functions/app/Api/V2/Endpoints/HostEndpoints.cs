@@ -103,13 +103,18 @@ internal sealed class HostEndpoints(
 
     private async Task<IResult> RemoveAsync(
         string name,
-        bool? router,
+        string? router,
         HttpContext context,
         CancellationToken cancellationToken
     )
     {
+        if (!bool.TryParse(router ?? "false", out var isRouter))
+        {
+            throw OperationException.Invalid("router must be true or false.");
+        }
+
         var settings = await enrollment.ReadSharedAsync(cancellationToken);
-        var host = router == true ? null : settings.FindHost(name);
+        var host = isRouter ? null : settings.FindHost(name);
         if (host is null)
         {
             var wasRouter = await routers.RemoveAsync(name.ToLowerInvariant(), cancellationToken);
