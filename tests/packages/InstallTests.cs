@@ -83,7 +83,7 @@ public sealed class InstallTests(BuiltPackages packages)
             "test ! -e /usr/lib/ham4db/gone; HAM4DB_TOPOLOGY_PASSWORD=a HAM4DB_REPLICATION_PASSWORD=b ham4db configuration --check /etc/ham4db/ham4db.conf.json"
         );
         Assert.Contains(
-            "/etc/ham4db/agent.pem",
+            "Run 'ham4db-agent join'",
             await debian.RunAsync("! ham4db-agent --check 2>&1"),
             StringComparison.Ordinal
         );
