@@ -46,9 +46,6 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
         if (cluster.IsProtected)
         {
             await WaitForProtectionAsync(cancellationToken);
-
-            // The monitor records the protection in the term a moment after the status shows it.
-            await Task.Delay(TimeSpan.FromSeconds(6), cancellationToken);
             screen.Line(
                 "[green]The cluster is protected: every commit waits for a replica, and a failover loses none.[/]"
             );

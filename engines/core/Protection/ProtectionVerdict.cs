@@ -10,6 +10,20 @@ public static class ProtectionVerdict
         []
     );
 
+    /// <summary>The verdict on a cluster that lacks nothing, until its term says so.</summary>
+    public static ClusterProtection NotInTerm { get; } =
+        new(
+            IsProtected: false,
+            [
+                new(
+                    LackCode.NotObserved,
+                    "The managers have not recorded the protection yet.",
+                    "Wait for the next probe.",
+                    []
+                ),
+            ]
+        );
+
     /// <summary>Judges a cluster.</summary>
     public static ClusterProtection Judge(ProtectionFacts facts)
     {

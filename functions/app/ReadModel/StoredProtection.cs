@@ -8,10 +8,16 @@ namespace Ham4Db.Functions.ReadModel;
 /// <summary>Gathers the facts for <see cref="ProtectionVerdict"/> from what is stored about a cluster.</summary>
 internal static class StoredProtection
 {
-    public static ClusterProtection Of(ClusterView view, GlobalSwitch global) =>
-        Of(view, global, view.Topology, view.Record.Setups);
+    /// <summary>The verdict that is shown. A failover goes by the term, so it must have the protection too.</summary>
+    public static ClusterProtection Of(ClusterView view, GlobalSwitch global)
+    {
+        var protection = Of(view, global, view.Topology, view.Record.Setups);
+        return protection.IsProtected && view.State.Term is not { IsProtected: true }
+            ? ProtectionVerdict.NotInTerm
+            : protection;
+    }
 
-    /// <summary>The same with fresh observations.</summary>
+    /// <summary>The verdict on these observations alone.</summary>
     public static ClusterProtection Of(
         ClusterView view,
         GlobalSwitch global,
