@@ -14,5 +14,6 @@ unconfigure() {
   [ ! -e "$units/ham4db-agent-helper.socket" ] || systemd disable --now ham4db-agent-helper.socket
   rm -f /etc/ham4db/agent.json /etc/ham4db/agent.env /etc/ham4db/host/settings.json "$units"/ham4db-agent-helper*
   rm -f "$units/ham4db-agent.service.d/00-opengauss.conf" "$units/ham4db-agent.service.d/zz-joined.conf"
+  rm -f /etc/sysctl.d/60-ham4db.conf
   rmdir "$units/ham4db-agent.service.d" 2>/dev/null || true
 }

@@ -143,6 +143,7 @@ internal static class AgentOptionsReader
             SourceAuthorityFile = reader.Text("Database:SourceAuthorityFile"),
             LogFile = reader.Text("Database:LogFile", Path.Combine(stateFolder, "postgresql.log")),
             ConfigFile = reader.Text("Database:ConfigFile"),
+            StartCommand = engine == Engine.Postgresql ? reader.List("Database:StartCommand", []) : [],
             KeepFiles = reader.List("Database:KeepFiles", preset.KeepFiles),
             Manager = reader.Choice(
                 "Database:Manager",

@@ -36,6 +36,9 @@ internal sealed record DatabaseOptions
     /// <summary>PostgreSQL's postgresql.conf where it is not in the data folder; empty: as the server was started the last time, or as Debian has it.</summary>
     public string ConfigFile { get; init; } = "";
 
+    /// <summary>Starts PostgreSQL through its service manager; empty: with pg_ctl or pg_ctlcluster.</summary>
+    public IReadOnlyList<string> StartCommand { get; init; } = [];
+
     /// <summary>Files of the data folder that are this node's own, and stay when it is built from another.</summary>
     public IReadOnlyList<string> KeepFiles { get; init; } =
     ["postgresql.conf", "postgresql.auto.conf", "pg_hba.conf", "pg_ident.conf"];

@@ -31,6 +31,10 @@ internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner ru
         CancellationToken cancellationToken
     ) => runner.RunAsync(CommandFor(program, arguments, options.QueryTimeout), cancellationToken);
 
+    /// <summary>Runs a configured command, which need not be one of the database's programs.</summary>
+    public Task<CommandResult> RunAsync(Command command, CancellationToken cancellationToken) =>
+        runner.RunAsync(command, cancellationToken);
+
     /// <summary>A step of an action.</summary>
     /// <exception cref="ActionFailedException">It failed.</exception>
     public async Task<CommandResult> DoAsync(

@@ -28,6 +28,9 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
 
     private static string Program => Environment.ProcessPath!;
 
+    private string HelperArguments =>
+        server.IsMySql ? $"{name} {server.Unit} {server.Socket} {OptionFolder}/zz-ham4db.cnf" : server.Unit;
+
     private string? OptionFolder =>
         Array.Find(
             [
@@ -74,9 +77,10 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
     /// <returns>Whether anything has changed.</returns>
     public async Task<bool> WriteAsync(string hostToken)
     {
+        var hasHelper = server.IsMySql || await PostgreSqlUnit.RunsAsync(server);
         var isChanged = await SystemSetup.WriteAsync(
             AgentOptionsReader.DefaultFile,
-            Configuration(hostToken),
+            Configuration(hostToken, hasHelper),
             SystemSetup.ForGroup,
             "root:ham4db-agent"
         );
@@ -85,7 +89,7 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             Account(),
             SystemSetup.ForAll
         );
-        if (server.IsMySql)
+        if (hasHelper)
         {
             isChanged |= await SystemSetup.WriteAsync(
                 $"{Units}/{RootHelper.Unit}.socket",
@@ -100,10 +104,15 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             await SystemSetup.StartAsync($"{RootHelper.Unit}.socket", restarts: false);
         }
 
+        if (server.Product == "mariadb")
+        {
+            await DeadConnectionLimit.LowerAsync();
+        }
+
         return isChanged;
     }
 
-    private string Configuration(string hostToken)
+    private string Configuration(string hostToken, bool hasHelper)
     {
         var database = new JsonObject
         {
@@ -111,10 +120,14 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             ["DataFolder"] = server.DataFolder,
             ["Port"] = server.Port,
         };
+        if (hasHelper)
+        {
+            database["StartCommand"] = $"{Program}, server, start";
+        }
+
         if (server.IsMySql)
         {
             database["Socket"] = server.Socket;
-            database["StartCommand"] = $"{Program}, server, start";
             database["StopCommand"] = $"{Program}, server, stop";
             database[nameof(WorkFolder)] = WorkFolder;
         }
@@ -201,7 +214,7 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             CollectMode=inactive-or-failed
 
             [Service]
-            ExecStart={Program} helper {name} {server.Unit} {server.Socket} {OptionFolder}/zz-ham4db.cnf
+            ExecStart={Program} helper {HelperArguments}
             StandardInput=socket
             StandardError=journal
 

@@ -50,17 +50,7 @@ internal sealed record HostIdentity(string Name, string KeyPem, string Token)
     public async Task<bool> SaveAsync(string authority, JsonNode answer, string[] account)
     {
         var owner = $"{account[0]}:{account[1]}";
-        await SystemSetup.RunAsync(
-            "install",
-            "-d",
-            "-m",
-            "0700",
-            "-o",
-            account[0],
-            "-g",
-            account[1],
-            AuthorityPin.HostFolder
-        );
+        await SystemSetup.CreatePrivateFolderAsync(AuthorityPin.HostFolder, account);
         await SystemSetup.WriteAsync(Files.Authority, authority, SystemSetup.Private, owner);
         await SystemSetup.WriteAsync(Files.Certificate, $"{answer["certificate"]}", SystemSetup.Private, owner);
         var isNew = await SystemSetup.WriteAsync(Files.Key, KeyPem, SystemSetup.Private, owner);

@@ -70,17 +70,7 @@ internal static class JoinCommand
             var isChanged = await identity.SaveAsync(client.Authority, answer, account);
             if (server.IsMySql)
             {
-                await SystemSetup.RunAsync(
-                    "install",
-                    "-d",
-                    "-m",
-                    "0700",
-                    "-o",
-                    account[0],
-                    "-g",
-                    account[1],
-                    installation.WorkFolder
-                );
+                await SystemSetup.CreatePrivateFolderAsync(installation.WorkFolder, account);
             }
 
             isChanged |= await installation.WriteAsync(identity.Token);

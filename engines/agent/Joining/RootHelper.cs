@@ -7,8 +7,8 @@ using Ham4Db.OpenGaussAgent.Protocol;
 namespace Ham4Db.OpenGaussAgent.Joining;
 
 /// <summary>
-/// The agent has no privileges, but MySQL and MariaDB need root for their unit, their option files and their own root
-/// account. systemd starts this helper for each connection to a socket that only the server's account can open, so
+/// The agent has no privileges, but it needs root for the server's unit, and for the option files and the root account
+/// of MySQL and MariaDB. systemd starts this helper for each connection to a socket that only the server's account can open, so
 /// neither polkit nor sudo is needed. It takes only the fixed steps of <see cref="SetupStep"/>.
 /// </summary>
 internal sealed class RootHelper : IServerSetup
@@ -19,7 +19,7 @@ internal sealed class RootHelper : IServerSetup
     private static readonly TimeSpan Limit = TimeSpan.FromHours(1);
 
     /// <summary>Answers one request from standard input. The arguments come from the helper's unit, which only root can change.</summary>
-    public static async Task<int> ServeAsync(MySqlHost host)
+    public static async Task<int> ServeAsync(IServerSetup server)
     {
         await using var input = Console.OpenStandardInput();
         await using var output = Console.OpenStandardOutput();
@@ -28,7 +28,7 @@ internal sealed class RootHelper : IServerSetup
         try
         {
             SetupNames.Check(request);
-            answer = await new MySqlSetup(host).RunAsync(request, CancellationToken.None);
+            answer = await server.RunAsync(request, CancellationToken.None);
         }
         catch (Exception exception) when (exception is ActionFailedException or JoinException or IOException)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Protocol;
@@ -72,6 +73,11 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
         CancellationToken cancellationToken
     )
     {
+        if (await TryServiceManagerAsync(cancellationToken))
+        {
+            return;
+        }
+
         var log = new StartLog(_database);
         try
         {
@@ -138,4 +144,20 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
 
     public (string Program, IReadOnlyList<string> Arguments) HowToStart() =>
         _configuration.StartWith(((int)_database.ActionTimeout.TotalSeconds).ToString(CultureInfo.InvariantCulture));
+
+    // After a failure, the direct start either works or names the cause, which a service manager does not.
+    private async Task<bool> TryServiceManagerAsync(CancellationToken cancellationToken)
+    {
+        if (_database.StartCommand is not [var program, ..] || IsRunning)
+        {
+            return false;
+        }
+
+        var command = new Command(program, [.. _database.StartCommand.Skip(1)], _database.ActionTimeout)
+        {
+            Setting = "Database:StartCommand",
+        };
+        var result = await programs.RunAsync(command, cancellationToken);
+        return result.TimedOut ? throw new ActionFailedException(program, result) : IsRunning;
+    }
 }

@@ -57,6 +57,12 @@ internal static class SystemSetup
         return true;
     }
 
+    /// <summary>Creates a directory that only an account can open.</summary>
+    /// <param name="path">The directory.</param>
+    /// <param name="account">The user and the group.</param>
+    public static Task CreatePrivateFolderAsync(string path, string[] account) =>
+        RunAsync("install", "-d", "-m", "0700", "-o", account[0], "-g", account[1], path);
+
     /// <returns>Null if there is no such file.</returns>
     public static async Task<string?> ReadAsync(string path) =>
         File.Exists(path) ? await File.ReadAllTextAsync(path) : null;
