@@ -89,6 +89,12 @@ public static class AgentFailures
                 }
                 or TimeoutException:
                     return Unreachable(ProbeFailureKind.Timeout, $"The agent at {agent} cannot be reached", exception);
+                case HttpProtocolException:
+                    return Unreachable(
+                        ProbeFailureKind.Error,
+                        $"The connection to the agent at {agent} was lost",
+                        exception
+                    );
                 case AuthenticationException:
                     return Unreachable(
                         ProbeFailureKind.Error,

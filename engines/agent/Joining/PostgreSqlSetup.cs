@@ -80,6 +80,11 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
             case SetupStep.SetupAddDatabase:
                 await QueryAsync(PostgreSqlAccounts.AddDatabase(request));
                 break;
+            case SetupStep.SetupDropSlot:
+                await QueryAsync(
+                    $"SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_type = 'physical' AND slot_name = {PostgreSqlServer.Quote(request.Slot)}"
+                );
+                break;
             case SetupStep.SetupReloadCertificate:
                 await QueryAsync("SELECT pg_reload_conf()");
                 break;
@@ -130,6 +135,7 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
             HoldsData = await QueryAsync(HoldsData) is not ["f"],
             IsReplica = isReplica,
             Sources = { await QueryAsync("SELECT sender_host FROM pg_stat_wal_receiver") },
+            Slot = isReplica ? running["primary_slot_name"].Value : "",
             IsInstalled = running["ssl_cert_file"].Value == _files.Certificate,
             IsWritable = !isReplica && running["default_transaction_read_only"].Value == "off",
             CommitsWait = !isReplica && running["synchronous_standby_names"].Value.Length > 0,

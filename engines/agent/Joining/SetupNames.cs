@@ -18,6 +18,8 @@ internal static class SetupNames
                 request.Replica,
             ],
             SetupStep.SetupAddDatabase => [request.Owner, new() { User = request.Database, Password = "-" }],
+            SetupStep.SetupDropSlot
+                when !request.Slot.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_') => [null],
             _ => [],
         };
         if (!Array.TrueForAll(needed, login => IsPlain(login?.User) && IsPlain(login?.Password)))

@@ -182,8 +182,10 @@ internal sealed class Recoveries(
     {
         if (designated is { } key && !view.Topology.Members.ContainsKey(key))
         {
+            var onHost = view.Topology.Members.Keys.Where(member => member.Host == key.Host).ToList();
+            var hint = onHost is [var only] ? $" The server on that host is {only}." : "";
             throw OperationException.NotFound(
-                $"Instance not found: {key} is not a known instance of cluster {view.Record.Name}."
+                $"Instance not found: {key} is not a known instance of cluster {view.Record.Name}.{hint}"
             );
         }
     }

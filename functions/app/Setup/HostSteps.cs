@@ -57,7 +57,7 @@ internal sealed class HostSteps(
             Restarts = HostSurvey.RestartsFirst(
                 answers[attempt.Hosts.ToList().FindIndex(host => host.Name == attempt.Step.Host)]
             ),
-            KeepsName = answers.Any(answer => answer.CommitsWait || answer.Problems.Count > 0),
+            KeepsName = HostSurvey.KeepsNames(answers),
         };
         await agents.ChangeAsync(attempt.Host, request, attempt.Cancellation);
     }
@@ -128,12 +128,39 @@ internal sealed class HostSteps(
             {
                 await clusters.OperateAsync(attempt, "detach-replica", host.Key);
             }
+
+            if (member is { IsLastCheckValid: true, Snapshot.Replication: { UsesWal: true } channel })
+            {
+                await DropSlotAsync(attempt, channel.Source.Host.TrimStart('/'));
+            }
         }
 
         await joining.RevokeAsync(host, attempt.Cancellation);
         if (await store.Directory.FindAsync(host.Key, attempt.Cancellation) is not null)
         {
             await instances.ForgetAsync(host.Key, attempt.Caller, attempt.Cancellation);
+        }
+    }
+
+    // The slot would retain WAL on the source until its disk is full.
+    private async Task DropSlotAsync(SetupAttempt attempt, string sourceName)
+    {
+        var source = attempt.Hosts.FirstOrDefault(host =>
+            host.Name.Equals(sourceName, StringComparison.OrdinalIgnoreCase)
+        );
+        if (source is null || !await agents.IsHeardAsync(attempt.Host, attempt.Cancellation))
+        {
+            return;
+        }
+
+        var survey = await agents.AskAsync(attempt.Host, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation);
+        var request = new SetupRequest { Step = SetupStep.SetupDropSlot, Slot = survey.Slot };
+        if (
+            survey.Slot.Length > 0
+            && await agents.AskAsync(source, request, attempt.Cancellation) is { Problems: [var problem, ..] }
+        )
+        {
+            throw SetupAttempt.NotYet(SetupAgents.Describe(source, problem));
         }
     }
 }

@@ -17,6 +17,10 @@ internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, Ham4DbOpt
     /// <summary>A rolling restart needs a replica that could be promoted, so one without a binary log cannot wait for it.</summary>
     public static bool RestartsFirst(SetupAnswer answer) => answer.IsReplica && answer.Changes.Contains("log_bin=ON");
 
+    /// <summary>Whether commits may wait for standbys by their present names, which must then stay.</summary>
+    public static bool KeepsNames(IEnumerable<SetupAnswer> answers) =>
+        answers.Any(answer => answer.CommitsWait || answer.Problems.Count > 0);
+
     /// <param name="plan">Gets the refusals.</param>
     /// <param name="installs">The hosts that are to get their address, identity and TLS.</param>
     /// <param name="cancellationToken">Gives up.</param>
@@ -44,11 +48,12 @@ internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, Ham4DbOpt
 
         // A member that is down must not keep a replacement from being added.
         var needed = plan.Action == SetupAction.Protect ? plan.Hosts : installs;
-        var asked = await Task.WhenAll(
-            hosts.Select(host =>
-                AskAsync(host, installs.Contains(host.Name) || plan.Installed.Contains(host.Name), cancellationToken)
-            )
-        );
+        var asked = await AskAllAsync(keepsNames: false);
+        if (plan.Action == SetupAction.Protect && KeepsNames(asked))
+        {
+            asked = await AskAllAsync(keepsNames: true);
+        }
+
         var answers = plan.Hosts.Zip(asked).ToDictionary();
         plan.Refusals.AddRange(
             hosts
@@ -71,6 +76,22 @@ internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, Ham4DbOpt
 
         plan.Refusals.AddRange(await ports.FindClosedAsync(running, cancellationToken));
         return answers;
+
+        Task<SetupAnswer[]> AskAllAsync(bool keepsNames) =>
+            Task.WhenAll(
+                hosts.Select(host =>
+                    AskAsync(
+                        host,
+                        new()
+                        {
+                            Step = SetupStep.SetupSurvey,
+                            Installs = installs.Contains(host.Name) || plan.Installed.Contains(host.Name),
+                            KeepsName = keepsNames,
+                        },
+                        cancellationToken
+                    )
+                )
+            );
     }
 
     private string? WhyUnusable(string name, string cluster) =>
@@ -86,15 +107,11 @@ internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, Ham4DbOpt
             _ => null,
         };
 
-    private async Task<SetupAnswer> AskAsync(JoinedHost host, bool installs, CancellationToken cancellationToken)
+    private async Task<SetupAnswer> AskAsync(JoinedHost host, SetupRequest request, CancellationToken cancellationToken)
     {
         try
         {
-            return await agents.AskAsync(
-                host,
-                new() { Step = SetupStep.SetupSurvey, Installs = installs },
-                cancellationToken
-            );
+            return await agents.AskAsync(host, request, cancellationToken);
         }
         catch (InstanceUnreachableException exception)
         {

@@ -173,10 +173,14 @@ internal sealed partial class SetupPlanner(
             );
         }
 
-        if (topology.Members.Keys.Any(key => key.Engine == DatabaseEngine.PostgreSql))
+        if (
+            topology.Members.Values.Any(member =>
+                member is { Key.Engine: DatabaseEngine.PostgreSql, IsLastCheckValid: false } && member.Key.Host == host
+            )
+        )
         {
             plan.Notes.Add(
-                $"If {host} streams through a replication slot, drop that slot afterward. It would retain WAL on the primary until the disk is full."
+                $"{host} does not respond, so its replication slot is unknown. If it has one, drop it afterward, because it retains WAL until the disk is full."
             );
         }
 

@@ -87,8 +87,16 @@ internal static class JoinCommand
         var hosts = (await admin.SendAsync("hosts", body: null, cancellationToken))
             .Deserialize<HostsView>(ApiJson.Options)!
             .Hosts;
+
+        // A host that is down must not keep a failed manager from being replaced.
+        var down = (await admin.SendAsync("instances", body: null, cancellationToken))
+            .Deserialize<List<InstanceModel>>(ApiJson.Options)!
+            .Where(instance => !instance.Freshness.IsLastCheckValid)
+            .Select(instance => instance.Key.Host)
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
         var targets = hosts
             .Where(host => host is { Cluster.Length: > 0, IsRemoved: false })
+            .Where(host => host.Kind == "router" || !down.Contains(host.Name))
             .SelectMany(
                 host => host.Kind == "router" ? [HAProxyConfiguration.AdminPort] : new[] { host.Port, AgentPort },
                 (host, port) => (host.Name, Port: port)
