@@ -62,6 +62,9 @@ sealed class FailoverContext
     /// <summary>Whether errant transactions are put up with because otherwise nobody could be promoted.</summary>
     public bool AcceptsErrant { get; init; }
 
+    /// <summary>The old primary of a protected term has returned without transactions that it had.</summary>
+    public bool IsOldProtectedAndStale => Old.HoldsProtectedTerm && OlderState.HasLostTransactions(Topology, Old);
+
     public InstanceTransactions TransactionsOf(ClusterMember member) => _transactions[member.Key];
 
     public bool IsInTree(ClusterMember member) => member.Key != Old.Key && _transactions.ContainsKey(member.Key);

@@ -167,7 +167,7 @@ static class PolicyObjections
                 $"{old.Key} has never responded to Ham4Db, so its last commits are unknown, and the policy allows no loss. Force the failover to accept that."
             );
         }
-        else if (LossEstimate.WhyUncertain(context) is { } why)
+        else if (LossEstimate.WhyUncertain(context) is { } why && !IsNothingLeftToWaitFor(context))
         {
             var remedy =
                 old.IsLastCheckValid && context.Tree.All(member => member.IsLastCheckValid)
@@ -183,6 +183,12 @@ static class PolicyObjections
             );
         }
     }
+
+    // Every server has shown all that it has, so a refusal would only prolong the outage. The loss is reported as possible.
+    static bool IsNothingLeftToWaitFor(FailoverContext context) =>
+        context.IsOldProtectedAndStale
+        && context.Topology.Members.Values.All(member => member.IsLastCheckValid || member.Key == context.Old.Key)
+        && new Acknowledgers(context).FindUntold().Count == 0;
 
     /// <summary>A planned takeover stops writes: whatever could make that long, or leave somebody behind, is found out before.</summary>
     static IEnumerable<PlanBlocker> Handover(CandidateAssessment candidate)

@@ -94,13 +94,22 @@ static class LossEstimate
     public static string? WhyUncertain(FailoverContext context)
     {
         var old = context.Old;
-        if (!ClusterTopology.CommitsWait(old.Snapshot) || old.Snapshot.GroupName.Length > 0)
+        var waits = ClusterTopology.CommitsWait(old.Snapshot) && old.Snapshot.GroupName.Length == 0;
+
+        // A restart has reset a protected primary's list of replicas, and on MySQL and MariaDB its settings too.
+        var hasForgotten =
+            context.IsOldProtectedAndStale || (!waits && old is { HoldsProtectedTerm: true, RestartedReadOnly: true });
+        if (
+            hasForgotten
+            && context.Tree.FirstOrDefault(member => context.IsDirect(member) && !member.IsLastCheckValid) is { } absent
+        )
         {
-            // A restart has reset the settings of a protected primary, and its list of replicas.
-            var absent = context.Tree.FirstOrDefault(member => context.IsDirect(member) && !member.IsLastCheckValid);
-            return old is { HoldsProtectedTerm: true, RestartedReadOnly: true } && absent is not null
-                ? $"{absent.Key}, which may hold the only copy of a commit of {old.Key}, cannot be reached"
-                : null;
+            return $"{absent.Key}, which may hold the only copy of a commit of {old.Key}, cannot be reached";
+        }
+
+        if (!waits)
+        {
+            return null;
         }
         var waited = old.Snapshot.SemiSync.WaitForReplicaCount;
         var acknowledgers = new Acknowledgers(context);

@@ -131,6 +131,8 @@ public sealed class UndoFailover(
 
         if (!mayHaveSuccessor && promoted.Count > 0)
         {
+            // Without its lease, a primary that the agent starts again would be suspended before it has started.
+            await selfFencing.ReturnLeaseAsync(input, cancellationToken);
             problems.AddRange(await RestartFence.UndoAsync(engines, input.Ticket, old, cancellationToken));
         }
 
@@ -153,10 +155,17 @@ public sealed class UndoFailover(
         };
     }
 
-    // A stale primary that was writable when the recovery began gets back what it had. One that was read-only stays so.
-    private static bool IsStale(RecoveryStepInput input, ClusterTopology topology, ClusterMember old) =>
-        input.Request is { ReplacesLiving: false } or { Code: AnalysisCode.OutdatedPrimary, FollowsRestart: true }
-        && OlderState.HasLostTransactions(topology, old, input.Request.Process);
+    // Outside a protected cluster, a stale primary that was writable when the recovery began gets back what it had.
+    private static bool IsStale(RecoveryStepInput input, ClusterTopology topology, ClusterMember old)
+    {
+        var staysClosed = input.Request switch
+        {
+            { ReplacesLiving: false } => true,
+            { Code: AnalysisCode.OutdatedPrimary } outdated => outdated.FollowsRestart || old.HoldsProtectedTerm,
+            _ => false,
+        };
+        return staysClosed && OlderState.HasLostTransactions(topology, old, input.Request.Process);
+    }
 
     private static bool IsStranded(ClusterTopology topology, InstanceKey candidate) =>
         topology.Members.GetValueOrDefault(candidate)

@@ -114,28 +114,38 @@ public sealed class SelfFencingWait(
 
     /// <summary>Returns the write lease to a demoted primary. The caller must have ruled out a successor.</summary>
     /// <returns>Whether a primary that may have been suspended answers again.</returns>
-    public async Task<bool> ResumeDemotedAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    public async Task<bool> ResumeDemotedAsync(RecoveryStepInput input, CancellationToken cancellationToken) =>
+        await ReturnLeaseAsync(input, cancellationToken)
+        && await AwaitResumeAsync(input.Request.Primary, cancellationToken);
+
+    /// <summary>The same without waiting.</summary>
+    /// <returns>Whether the primary is demoted, and its agent uses the lease.</returns>
+    public async Task<bool> ReturnLeaseAsync(RecoveryStepInput input, CancellationToken cancellationToken)
     {
         var key = input.Request.Primary;
         await agents.RefreshAsync(cancellationToken);
         var state = await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken);
         if (
-            testimony.WitnessesOf(key).Length == 0
+            testimony.ReportOf(key)?.LeaseWitnesses is null
             || !state.Demoted.Any(d => d.Key == key && d.RecoveryUid == input.Ticket.Uid)
         )
         {
             return false;
         }
 
-        await timeline.StepAsync(
-            input.Ticket,
-            ResumeStep,
-            key,
-            $"No replica was promoted: renew the write lease of {key}.",
-            () => Task.CompletedTask,
-            cancellationToken
-        );
-        return await AwaitResumeAsync(key, cancellationToken);
+        if ((await timeline.BegunAsync(input.Ticket, ResumeStep, cancellationToken)).Count == 0)
+        {
+            await timeline.StepAsync(
+                input.Ticket,
+                ResumeStep,
+                key,
+                $"No replica was promoted: renew the write lease of {key}.",
+                () => Task.CompletedTask,
+                cancellationToken
+            );
+        }
+
+        return true;
     }
 
     /// <summary>Gives the agent time to resume its primary after the failover was given up.</summary>
