@@ -122,16 +122,17 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         }
         (request.OperationId, _, _) = await FindBuildAsync(agent, order, cancellationToken);
         (request.Epoch, request.Reason) = ((ulong)order.Epoch, order.Reason);
-        Operation operation;
-        try
+        var operation = await TryBuildAsync(agent, request, limit, cancellationToken);
+
+        // The build may have been begun in the other mode, for a state that it has changed since.
+        var other = request.Clone();
+        other.BuildMode = request.BuildMode == BuildMode.BuildFull ? BuildMode.BuildAuto : BuildMode.BuildFull;
+        operation ??= await TryBuildAsync(agent, other, limit, cancellationToken);
+        if (operation is null)
         {
-            operation = await client.ActAsync(agent, request, limit, progress: null, cancellationToken);
-        }
-        catch (InstanceOperationException exception)
-            when (exception.InnerException is RpcException { StatusCode: StatusCode.AlreadyExists })
-        {
-            // The build was begun in the other mode, for a state that it has changed since.
-            request.BuildMode = request.BuildMode == BuildMode.BuildFull ? BuildMode.BuildAuto : BuildMode.BuildFull;
+            // It was begun from a primary that has been replaced since.
+            var later = order with { Uid = string.Create(CultureInfo.InvariantCulture, $"{order.Uid}-{order.Epoch}") };
+            (request.OperationId, _, _) = await FindBuildAsync(agent, later, cancellationToken);
             operation = await client.ActAsync(agent, request, limit, progress: null, cancellationToken);
         }
 
@@ -200,5 +201,24 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
         throw new InstanceOperationException(
             $"The agent at {agent} has reached the limit of {MostBuilds} builds for {order.Uid}. Rebuild the instance manually."
         );
+    }
+
+    /// <returns>Null if the agent knows the ID as that of another request.</returns>
+    private async Task<Operation?> TryBuildAsync(
+        AgentAddress agent,
+        ActRequest request,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await client.ActAsync(agent, request, limit, progress: null, cancellationToken);
+        }
+        catch (InstanceOperationException exception)
+            when (exception.InnerException is RpcException { StatusCode: StatusCode.AlreadyExists })
+        {
+            return null;
+        }
     }
 }

@@ -248,12 +248,10 @@ public sealed class PromoteCandidate(
         IReadOnlyList<InstanceKey> own = wasBegun
             ? [plan.Candidate!.Value, .. input.FailedCandidates]
             : input.FailedCandidates;
-        var topology = await reader.LookAsync(
-            input.Ticket.ClusterId,
-            claim.Living,
-            FailoverTimeouts.Probe,
-            cancellationToken
-        );
+
+        // A resumed promotion may follow a long pause, in which replicas that were silent have returned.
+        var asked = wasBegun ? claim.Living.Union(input.Request.Replicas) : claim.Living;
+        var topology = await reader.LookAsync(input.Ticket.ClusterId, asked, FailoverTimeouts.Probe, cancellationToken);
         if (ForeignPromotion.Find(topology, plan, input.Request.Replicas, own) is { } succession)
         {
             throw new RecoverySupersededException($"{succession.Reason} {plan.Candidate} was not promoted.");

@@ -45,7 +45,12 @@ public sealed class SwitchoverUndo(
             FailoverTimeouts.Probe,
             cancellationToken
         );
-        return ForeignPromotion.Find(topology, input.Plan!, input.Request.Replicas, begun is { } own ? [own] : []);
+        var plan = input.Plan!;
+        var moved = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Repoint, cancellationToken);
+        var direct = input.Request.Replicas.Where(key =>
+            !moved.Contains(key) || !ForeignPromotion.IsOnlyMoved(topology, plan, key)
+        );
+        return ForeignPromotion.Find(topology, plan, [.. direct], begun is { } own ? [own] : []);
     }
 
     /// <summary>
