@@ -12,11 +12,14 @@ public sealed record DesiredMember : StoredRecord
     /// <summary>The former primary that it still followed after it missed a change of the primary; null for none.</summary>
     public InstanceKey? FormerSource { get; init; }
 
-    /// <summary>A recovery stopped its replication, and it has not been seen started since.</summary>
+    /// <summary>A recovery, or a restart in a protected cluster, stopped its replication, and it has not been seen started since.</summary>
     public bool WasInterrupted { get; init; }
 
     /// <summary>It stopped replicating and became writable while the primary kept working.</summary>
     public bool HasDeparted { get; init; }
+
+    /// <summary>It has lost the primary's role, and has not been seen as a replica since.</summary>
+    public bool WasDemoted { get; init; }
 
     /// <summary>It is read-only.</summary>
     public bool IsReadOnly { get; init; }

@@ -43,4 +43,21 @@ public sealed record DesiredState : StoredRecord
             Revision = Revision + 1,
             Durability = Durability with { ConfirmedAtRestart = null },
         };
+
+    /// <summary>Notes that an old primary must stay read-only, even if it restarts before a probe sees it as a replica.</summary>
+    public DesiredState WithDemoted(InstanceKey key)
+    {
+        var (channel, options) = ChannelFor(key);
+        var entry = Find(key)
+            ?? new()
+            {
+                Key = key,
+                Channel = channel,
+                Options = options,
+            };
+        return this with
+        {
+            Members = [.. Members.Where(member => member.Key != key), entry with { WasDemoted = true }],
+        };
+    }
 }

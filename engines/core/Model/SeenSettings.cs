@@ -9,4 +9,7 @@ public sealed record SeenSettings(int Restarts, bool IsReadOnly, bool Acknowledg
 {
     /// <summary>It was read-only for privileged accounts too.</summary>
     public bool IsSuperReadOnly { get; init; }
+
+    /// <summary>Its replication was started.</summary>
+    public bool IsStarted { get; init; }
 }

@@ -153,7 +153,9 @@ public static class DesiredStateLearner
                 };
         }
 
+        var hasRestartedWhileStarted = entry?.Seen is { IsStarted: true } seen && seen.Restarts != member.Restarts;
         entry = LearnSettings(entry ?? new DesiredMember { Key = member.Key }, member);
+        var isOwedStart = entry.WasInterrupted || (hasRestartedWhileStarted && topology.Primary!.HoldsProtectedTerm);
         var source = topology.SourceOf(member.Key)?.Key ?? channel.Source;
         var isFormerPrimary = source == replaced || topology.SourceOf(member.Key) is { IsDemoted: true };
         var hasMissedChange = isFormerPrimary && !(member.IsLastCheckValid && channel.IsRunning);
@@ -162,7 +164,7 @@ public static class DesiredStateLearner
         {
             Source = isOnFormerPrimary ? topology.Primary!.Key : source,
             FormerSource = isOnFormerPrimary ? source : null,
-            WasInterrupted = entry.WasInterrupted && !(member.IsLastCheckValid && MemberDifferences.IsStarted(channel)),
+            WasInterrupted = isOwedStart && !(member.IsLastCheckValid && MemberDifferences.IsStarted(channel)),
             Channel = channel.Channel,
             Options = channel.Options ?? entry.Options,
         };
@@ -179,12 +181,14 @@ public static class DesiredStateLearner
         )
         {
             IsSuperReadOnly = member.Snapshot.IsSuperReadOnly,
+            IsStarted = MemberDifferences.IsStarted(member.Snapshot.Replication!),
         };
         var isNew = entry.Source is null || member.Key.Engine != DatabaseEngine.MySql;
         var before = entry.Seen?.Restarts == now.Restarts ? entry.Seen : now;
         return entry with
         {
-            IsReadOnly = Choose(entry.IsReadOnly, before.IsReadOnly, now.IsReadOnly, safe: true),
+            WasDemoted = false,
+            IsReadOnly = entry.WasDemoted || Choose(entry.IsReadOnly, before.IsReadOnly, now.IsReadOnly, safe: true),
             IsSuperReadOnly = Choose(entry.IsSuperReadOnly, before.IsSuperReadOnly, now.IsSuperReadOnly, safe: true),
             Acknowledges = Choose(entry.Acknowledges, before.Acknowledges, now.Acknowledges, safe: true),
             WaitsForReplicas = Choose(

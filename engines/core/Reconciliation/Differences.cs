@@ -41,7 +41,7 @@ public static class Differences
             return null;
         }
 
-        var description = $"A recovery stopped replication on {key}, and could not start it again.";
+        var description = $"A recovery or a restart has left replication stopped on {key}.";
         return new(key, DifferenceKind.GaveUp, description, WhyReserved(topology.Members[key]) ?? "");
     }
 

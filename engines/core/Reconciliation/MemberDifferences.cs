@@ -36,6 +36,11 @@ internal static partial class MemberDifferences
         {
             var obstacle = primary.Snapshot.IsReadOnly ? $"The primary {primary.Key} is read-only." : "";
             yield return new(key, DifferenceKind.LeftBehind, $"{key} missed the change to {primary.Key}.", obstacle);
+            if (entry is { IsReadOnly: true } && !member.Snapshot.IsReadOnly)
+            {
+                yield return new(key, DifferenceKind.Writable, $"The replica {key} is writable.");
+            }
+
             yield break;
         }
 

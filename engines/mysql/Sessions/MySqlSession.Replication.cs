@@ -113,9 +113,13 @@ internal sealed partial class MySqlSession
                 $"{Key}: the receiver is left unchanged, because the applier does not run and received transactions would be lost"
             );
         }
-        await StopAsync("stopping the receiver", Dialect.StopReceiver, cancellationToken);
-        var stopped = await RequireChannelAsync(cancellationToken);
-        await StartThreadsAsync("starting the receiver", Dialect.StartReceiver, stopped, cancellationToken);
+
+        // The server completes one request even if this process dies, so the receiver cannot stay stopped.
+        await StopAsync(
+            "reconnecting the receiver",
+            $"{Dialect.StopReceiver}; {Dialect.StartReceiver}",
+            cancellationToken
+        );
     }
 
     /// <inheritdoc/>

@@ -45,7 +45,12 @@ internal static class TermView
     /// <param name="state">The decisions.</param>
     public static InstanceSnapshot Granted(ClusterMember member, IEnumerable<ClusterMember> members, ClusterState state)
     {
-        var snapshot = Promoted(member, state);
+        var snapshot = HasRejoinedUnseen(member, state)
+            ? member.Snapshot with
+            {
+                IsReadOnly = true,
+            }
+            : Promoted(member, state);
         if (
             member.IsLastCheckValid
             || member.Key.Engine != DatabaseEngine.MySql
@@ -133,6 +138,13 @@ internal static class TermView
                 member is { IsLastCheckValid: true, Snapshot: { IsReadOnly: false, IsReplica: false } }
             );
     }
+
+    // Its snapshot still shows a writable primary, but only a read-only server completes a rejoin.
+    private static bool HasRejoinedUnseen(ClusterMember member, ClusterState state) =>
+        member is { IsLastCheckValid: false, Snapshot.IsReplica: false }
+        && state.Term?.Key != member.Key
+        && state.Desired.Find(member.Key) is { WasDemoted: true }
+        && state.Demoted.All(demoted => demoted.Key != member.Key);
 
     private static RecoveryPlan? FindPlan(ClusterState state, InstanceKey successor) =>
         state.LastRecovery is { } last && last.Successor == successor ? last.Plan : null;

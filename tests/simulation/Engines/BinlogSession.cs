@@ -87,8 +87,13 @@ internal sealed partial class BinlogSession(BinlogEngine engine, BinlogServer se
             throw Refusal("the receiver is left unchanged, because the applier does not run");
         }
 
-        await ChangeAsync("stop the receiver, to reconnect", Server.StopReceiver, cancellationToken);
-        await ChangeAsync("start the receiver", Server.StartReceiver, cancellationToken);
+        await ChangeAsync("reconnect the receiver", Reconnect, cancellationToken);
+
+        void Reconnect()
+        {
+            Server.StopReceiver();
+            Server.StartReceiver();
+        }
     }
 
     public Task<ReceiverProgress?> ReadReceiverProgressAsync(CancellationToken cancellationToken)

@@ -13,8 +13,16 @@ internal sealed class ConvergenceRule(Truth truth, LossRule losses)
 
     private bool IsPrimaryWriting => truth.IsWriting && truth.Acknowledgments[^1].Server == truth.Primary;
 
+    // An operator who takes a replica out also takes out those that follow it.
     private IEnumerable<Server> Members =>
-        truth.World.Servers.Except(truth.TakenOut).Where(server => server != truth.Primary);
+        truth
+            .World.Servers.Except(truth.TakenOut)
+            .Where(server => server != truth.Primary)
+            .Where(server =>
+                server.Receiver.Link is not { } link
+                || link.Source == truth.Primary
+                || !truth.TakenOut.Contains(link.Source)
+            );
 
     public bool Agrees(Verdict verdict) =>
         verdict.Primary == truth.Primary.Host.Address

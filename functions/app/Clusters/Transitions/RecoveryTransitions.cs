@@ -172,7 +172,7 @@ internal static class RecoveryTransitions
             Term = TermAfter(state, closed, now),
             Desired =
                 closed.Kind.ChangesPrimary() && closed.Successor is not null
-                    ? state.Desired.AfterPromotion()
+                    ? state.Desired.AfterPromotion().WithDemoted(closed.Failed)
                     : state.Desired,
             Announced = outcome.IsSuccessful
                 ? [.. state.Announced.Where(d => d.Instance != closed.Failed)]
