@@ -4,7 +4,13 @@ namespace Ham4Db.OpenGaussAgent.Fencing;
 /// <param name="Verdict">One of the constants. Any other word withholds the lease.</param>
 /// <param name="Replicas">The server's direct replicas that have agents.</param>
 /// <param name="Members">The size of the cluster if the manager answers from a shared store, and 0 otherwise.</param>
-internal sealed record LeaseTerms(string? Verdict, IReadOnlyList<LeaseReplica>? Replicas = null, int Members = 0)
+/// <param name="IsUnopposed">The manager knows of no failover, but cannot speak for the others without its store.</param>
+internal sealed record LeaseTerms(
+    string? Verdict,
+    IReadOnlyList<LeaseReplica>? Replicas = null,
+    int Members = 0,
+    bool IsUnopposed = false
+)
 {
     public const string Granted = "granted";
     public const string Replaced = "replaced";

@@ -66,7 +66,7 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
                 var deniesMajority = Grants.Exists(terms =>
                     terms.Members > 0 && (Confirmations + 1) * 2 >= terms.Members
                 );
-                return Confirmations * 2 >= State.Witnesses.Count || IsUnanimous || deniesMajority;
+                return Confirmations * 2 >= State.Witnesses.Count || IsUnopposed || deniesMajority;
             }
         }
     }
@@ -101,11 +101,14 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
 
     private List<LeaseTerms> Grants => Answers.FindAll(terms => terms.Verdict == LeaseTerms.Granted);
 
-    private bool IsRefused => Answers.Exists(terms => terms.Verdict != LeaseTerms.Granted);
+    private bool IsRefused => !Answers.TrueForAll(Consents);
 
     private int Managers => options.Server.Addresses.Distinct().Count();
 
     private bool IsUnanimous => Managers > 0 && Grants.Count == Managers;
+
+    // The store can be on this very server, so its managers must be able to wake it without the store.
+    private bool IsUnopposed => Managers > 0 && Answers.Count(Consents) == Managers;
 
     /// <summary>Waits for the first renewal of an agent that has just started, or for its refusal.</summary>
     /// <param name="limit">The longest wait.</param>
@@ -181,6 +184,8 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
             State = change(State);
         }
     }
+
+    private static bool Consents(LeaseTerms terms) => terms.Verdict == LeaseTerms.Granted || terms.IsUnopposed;
 
     // The age is counted back from the request, so the confirmation is never taken for newer than it is.
     private void HearRelayed(LeaseReplica replica, long askedAt)

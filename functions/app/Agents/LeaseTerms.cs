@@ -6,6 +6,9 @@ namespace Ham4Db.Functions.Agents;
 /// <param name="Members">The size of the cluster if this manager answers from a shared store, and 0 otherwise.</param>
 internal sealed record LeaseTerms(LeaseVerdict Verdict, IReadOnlyList<LeaseReplica> Replicas, int Members = 0)
 {
+    /// <summary>This manager withholds the lease only because it has no store. The lease holds if no manager opposes it.</summary>
+    public bool IsUnopposed { get; init; }
+
     /// <summary>The witnesses that a failover can rely on: none if these terms let the agent drop any of them.</summary>
     public string KeptOf(IReadOnlyList<string> witnesses)
     {

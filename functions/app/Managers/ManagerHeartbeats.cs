@@ -65,6 +65,9 @@ public sealed class ManagerHeartbeats(
         }
     }
 
+    /// <summary>How many managers lived when this one last read the shared store; null if it never has.</summary>
+    public int? CountWithStore { get; private set; }
+
     /// <summary>The managers that have fallen silent without stopping, and that no other one has replaced.</summary>
     public IReadOnlyList<ManagerRecord> Missing
     {
@@ -204,6 +207,7 @@ public sealed class ManagerHeartbeats(
                 return;
             }
             Take(found, began, without);
+            CountWithStore = without is null ? Living.Count : CountWithStore;
             suspicions.BeginChecking(Living.Where(manager => manager.Name != Name), cancellationToken);
             foreach (var gone in found.Where(manager => IsForgotten(manager.Name)))
             {

@@ -130,6 +130,26 @@ public sealed class WriteLeaseTests
         Assert.Equal(holds, lease.Holds);
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void Managers_without_their_store_wake_a_suspended_primary_only_all_together(int managers, bool holds)
+    {
+        var lease = LeaseOf(2);
+        lease.HearReplica("0", "", _time.GetTimestamp(), Primary with { Process = "first" });
+        _time.Advance(TimeSpan.FromSeconds(5));
+        lease.Change(state => state with { IsSuspended = true });
+
+        foreach (var manager in Managers.Take(managers))
+        {
+            lease.HearManager(manager, _time.GetTimestamp(), new("withheld", [], IsUnopposed: true));
+        }
+        lease.HearReplica("0", "", _time.GetTimestamp(), Primary with { Process = "second" });
+
+        Assert.Equal(holds, lease.Holds);
+        Assert.Equal(2, lease.State.Witnesses.Count);
+    }
+
     private static LeaseTerms Grant(WriteLease lease, bool counts = true) =>
         new(LeaseTerms.Granted, [.. lease.State.Witnesses.Select(one => new LeaseReplica(one.Name, "", counts))]);
 

@@ -2,6 +2,7 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
+using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
@@ -19,6 +20,7 @@ internal sealed class WriteLeases(
     WitnessRelay relay,
     FleetReader reader,
     FleetStore store,
+    ManagerHeartbeats managers,
     Ham4DbOptions options,
     TimeProvider time
 )
@@ -49,7 +51,12 @@ internal sealed class WriteLeases(
                 : await DecideAsync(entry.ClusterId, entry.Key, late, cancellationToken);
 
             // Without the shared store, this manager would not know of another one's failover.
-            return store.DetachedSince is null ? terms : Withheld;
+            return store.DetachedSince is null
+                ? terms
+                : Withheld with
+                {
+                    IsUnopposed = terms.Verdict == LeaseVerdict.Granted && AsksEveryManager(report),
+                };
         }
         catch (StoreUnavailableException)
         {
@@ -97,6 +104,9 @@ internal sealed class WriteLeases(
             options.SharesStorage() ? members : 0
         );
     }
+
+    // One address can lead to several managers, unless this one knows that it is alone.
+    private bool AsksEveryManager(AgentReport report) => report.Managers >= (managers.CountWithStore ?? 2);
 
     private async Task<bool> IsResumingAsync(RecoveryRecord? recovery, CancellationToken cancellationToken)
     {
