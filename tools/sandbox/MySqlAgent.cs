@@ -83,7 +83,7 @@ public sealed class MySqlAgent : IAsyncDisposable
     private static async Task CreateAccountAsync(DatabaseServer server)
     {
         var privileges = server.Flavor.IsMariaDb
-            ? "RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR, REPLICA MONITOR, READ_ONLY ADMIN, REPLICATION SLAVE ADMIN"
+            ? "RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR, REPLICA MONITOR, READ_ONLY ADMIN, REPLICATION SLAVE ADMIN, CONNECTION ADMIN"
             : "RELOAD, REPLICATION CLIENT, BACKUP_ADMIN, SYSTEM_VARIABLES_ADMIN, REPLICATION_SLAVE_ADMIN";
         var create =
             $"SET sql_log_bin = 0; CREATE USER {User} IDENTIFIED BY '{Password}'; GRANT {privileges} ON *.* TO {User}";

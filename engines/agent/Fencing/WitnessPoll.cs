@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Http;
@@ -20,6 +21,11 @@ internal sealed class WitnessPoll(
 ) : IDisposable
 {
     private readonly Lazy<HttpClient> _client = new(() => CreateClient(clients, options.Fencing.Lease / 4));
+    private readonly ConcurrentDictionary<string, long> _unconnected = new(StringComparer.Ordinal);
+
+    /// <summary>Whether a replica's agent has just said that its server tries in vain to connect.</summary>
+    public bool HasUnconnectedReplica =>
+        _unconnected.Any(replica => time.GetElapsedTime(replica.Value) < options.Fencing.Lease);
 
     // An agent that could not suspend the server, or might suspend another one, must not promise to.
     private bool MayPromise => !proof.IsInDoubt && process.MaySignal(process.Read().Process.Pid);
@@ -67,6 +73,15 @@ internal sealed class WitnessPoll(
             if (source is { Digest.Length: > 0 })
             {
                 lease.HearReplica(name, agent, askedAt, source);
+            }
+
+            if (source is { Digest.Length: > 0, IsConnected: false })
+            {
+                _unconnected[name] = askedAt;
+            }
+            else
+            {
+                _unconnected.TryRemove(name, out _);
             }
         }
         catch (Exception e)

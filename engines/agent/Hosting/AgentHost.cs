@@ -144,7 +144,8 @@ internal static class AgentHost
             .AddSingleton<MySqlServer>()
             .AddSingleton<FileLayout>()
             .AddSingleton<IDatabase, MySqlDatabase>()
-            .AddSingleton<IDataReplacement, MySqlReplacement>();
+            .AddSingleton<IDataReplacement, MySqlReplacement>()
+            .AddHostedService<ReplicaAdmission>();
     }
 
     private static void AddJoinedHost(IServiceCollection services, Engine engine)

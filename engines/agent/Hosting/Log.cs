@@ -96,6 +96,20 @@ internal static partial class Log
     )]
     public static partial void Unconfirmed(ILogger logger, string replicas);
 
+    [LoggerMessage(
+        46,
+        LogLevel.Warning,
+        "max_connections is now {Limit}. It exceeds {Configured} only while waiting commits keep the replicas from connecting."
+    )]
+    public static partial void ConnectionLimitChanged(ILogger logger, int limit, int configured);
+
+    [LoggerMessage(
+        47,
+        LogLevel.Warning,
+        "A replica cannot connect, and the agent cannot check or raise max_connections: {Message}"
+    )]
+    public static partial void ReplicaNotAdmitted(ILogger logger, string message);
+
     [LoggerMessage(50, LogLevel.Error, "{Problem} The agent refuses all requests until that is corrected.")]
     public static partial void WrongServer(ILogger logger, string problem);
 
