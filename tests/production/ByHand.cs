@@ -46,7 +46,7 @@ internal static class ByHand
         {PostgreSqlSettings}
         systemctl stop postgresql@15-main
         rm -r /var/lib/postgresql/15/main
-        runuser -u postgres -- pg_basebackup -d 'host=db1 user=replication password=secret' -D /var/lib/postgresql/15/main -R -c fast
+        runuser -u postgres -- pg_basebackup -d 'host=db1 user=replication password=secret' -D /var/lib/postgresql/15/main -R -c fast -C -S own_$HOSTNAME
         systemctl start postgresql@15-main
         """;
 

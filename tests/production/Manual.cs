@@ -14,6 +14,7 @@ internal static partial class Manual
         ["routers"] = "10.0.0.30-10.0.0.39",
         ["every host"] = "10.0.0.10-10.0.0.39",
         ["applications"] = "10.0.0.1",
+        ["operators"] = "10.0.0.1",
     };
 
     public static IEnumerable<(string Host, string Command)> Commands =>

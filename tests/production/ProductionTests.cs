@@ -37,16 +37,39 @@ public sealed class ProductionTests(Supplies supplies)
         );
         await shop.SurviveAsync("power failure", () => FailPrimaryAsync(lab, shop, "off", "on"));
         await shop.SurviveAsync("partition", () => FailPrimaryAsync(lab, shop, "cut", "heal"));
+        await shop.SurviveAsync("power failure of both replicas", () => FailReplicasAsync(lab, shop));
         await shop.SurviveAsync("switchover, and power failure of every host", () => FailSiteAsync(lab, shop));
         await shop.SurviveAsync("certificate renewal", () => RenewAsync(lab, shop));
         await shop.SurviveAsync("rebuild", async () =>
             await shop.RunAsync("m1", $"ham4db rebuild {await FindReplicaAsync(shop)}:{lab.Port} --confirm")
         );
+        await AssertRunInUnitsAsync(lab, shop);
         await shop.SurviveAsync("password rotation", () => RotateAsync(lab, shop));
         await shop.SurviveAsync("new replica", () => AddReplicaAsync(lab, shop));
         await shop.SurviveAsync("removal", () => RemoveAsync(lab, shop));
         await shop.SurviveAsync("return of the removed host", () => ReturnAsync(lab, shop));
         await shop.SurviveAsync("removal of a manager", () => RemoveManagerAsync(lab, shop));
+    }
+
+    [Theory, LongData("mariadb"), LongData("mysql")]
+    public async Task Replicas_return_to_a_primary_that_is_full_of_commits_that_wait_for_them(string engine)
+    {
+        await (engine == "mysql" ? supplies.AddMySqlAsync() : Task.CompletedTask);
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab);
+        await lab.AddAsync(["m1", .. shop.Servers]);
+        await shop.FollowManualAsync(skips: "ham4db storage share shop");
+        await lab.QueryAsync("db1", "SET GLOBAL max_connections = 30");
+        await shop.StartWritingAsync("10.0.0.11");
+
+        // Each client gives up after a second, and leaves its commit behind.
+        var insert =
+            $"timeout 1 mariadb -h 10.0.0.11 -u shop -p{shop.Password} shop -e \"INSERT INTO orders VALUES ($id)\"";
+        var clients = lab.ControlAsync("client", $"for id in $(seq 300); do {insert} 2>&1 & sleep 0.2; done");
+        await shop.SurviveAsync("power failure of both replicas", () => FailReplicasAsync(lab, shop));
+
+        Assert.Contains("Too many connections", await clients, StringComparison.Ordinal);
+        Assert.Equal("30", await lab.QueryAsync("db1", "SELECT @@max_connections"));
     }
 
     private static async Task<string> FindReplicaAsync(Shop shop)
@@ -62,6 +85,23 @@ public sealed class ProductionTests(Supplies supplies)
         await shop.UntilWrittenAsync(DateTimeOffset.UtcNow);
         await lab.ControlAsync(repair, primary);
     }
+
+    // The store's own commits wait for them too, and their firewalls keep them from resetting their old connections.
+    private static async Task FailReplicasAsync(Lab lab, Shop shop)
+    {
+        var replicas = shop.Servers.Except([await shop.FindPrimaryAsync()]).ToList();
+        await lab.ControlAsync(["off", .. replicas]);
+        await Task.Delay(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
+        await Task.WhenAll(replicas.Select(replica => lab.ControlAsync("on", replica)));
+    }
+
+    // Otherwise systemctl could not stop them, and a shutdown of the host would kill them.
+    private static Task<string[]> AssertRunInUnitsAsync(Lab lab, Shop shop) =>
+        Task.WhenAll(
+            shop.Servers.Select(server =>
+                lab.RunAsync(server, $"systemctl is-active {(lab.IsPostgreSql ? "postgresql@15-main" : "mariadb")}")
+            )
+        );
 
     // The replicas' new source must be on disk by the end of the switchover.
     private static async Task FailSiteAsync(Lab lab, Shop shop)

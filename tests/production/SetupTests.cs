@@ -41,6 +41,9 @@ public sealed class SetupTests(Supplies supplies)
         await shop.RunAsync("db2", Join);
         await AssertRefusedAsync("m1", Create, "db3 has not joined");
         await shop.RunAsync("db3", Join);
+
+        // The agent's first contact with the manager completes its files, and ends with the removal of this one.
+        await lab.UntilAsync("db1", "[ ! -e /etc/ham4db/host/reload ]");
         foreach (var port in new[] { lab.Port, 15000, 15001 })
         {
             await lab.RunAsync("db3", $"nft insert rule inet filter input tcp dport {port} drop");
@@ -76,6 +79,7 @@ public sealed class SetupTests(Supplies supplies)
         );
 
         await AssertRefusedAsync("db2", $"{Join} --address db1 --replace", "Another host has joined as db1");
+        await AssertCredentialsAreOwnAsync(lab);
         await lab.RunAsync("lb1", "nft insert rule inet filter input tcp dport 9999 drop");
         var before = await lab.RunAsync("lb1", "cat /etc/haproxy/haproxy.cfg");
         Assert.Contains(
@@ -155,6 +159,16 @@ public sealed class SetupTests(Supplies supplies)
             await shop.RunAsync("m1", "ham4db protect shop");
         });
         await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+
+        if (lab.IsPostgreSql)
+        {
+            const string Slots = "SELECT slot_name FROM pg_replication_slots";
+            var primary = await shop.FindPrimaryAsync();
+            var removed = primary == "db3" ? "db2" : "db3";
+            Assert.Contains($"own_{removed}", await lab.QueryAsync(primary, Slots), StringComparison.Ordinal);
+            await shop.RunAsync("m1", $"ham4db hosts remove {removed}");
+            Assert.DoesNotContain($"own_{removed}", await lab.QueryAsync(primary, Slots), StringComparison.Ordinal);
+        }
     }
 
     [Theory, LongData("mariadb"), LongData("postgresql")]
@@ -177,6 +191,28 @@ public sealed class SetupTests(Supplies supplies)
             await shop.RunAsync("lb1", Router);
         });
         await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
+    [LongFact]
+    public async Task A_manager_joins_while_a_database_host_is_down()
+    {
+        await using var lab = new Lab(supplies, "mariadb");
+        using var shop = new Shop(lab);
+        await lab.AddAsync([.. Smallest, "m2"]);
+        await JoinAsync(shop);
+        await shop.RunAsync("m1", Create);
+        await shop.RunAsync("m1", "ham4db storage share shop");
+        await shop.StartWritingAsync(Servers);
+
+        await shop.SurviveAsync("join", async () =>
+        {
+            await lab.ControlAsync("off", "db3");
+            await lab.UntilAsync("m1", "{ ham4db status || true; } | grep 'cannot be reached: db3'");
+            await shop.RunAsync("m2", "ham4db join m1:3000 --token MANAGER-TOKEN");
+            await lab.ControlAsync("on", "db3");
+        });
+
+        await lab.UntilAsync("db3", "grep -rq m2:3000 /etc/ham4db");
     }
 
     [LongFact]
@@ -236,6 +272,30 @@ public sealed class SetupTests(Supplies supplies)
             await JoinAsync(shop, joinOptions: "--replace");
             await shop.RunAsync("m1", "ham4db protect shop");
         });
+    }
+
+    // db2 uses everything that it has on the primary, db3.
+    private static async Task AssertCredentialsAreOwnAsync(Lab lab)
+    {
+        const string Curl = """
+            cd /etc/ham4db/host
+            token=$(grep -o 'db2/[0-9a-f]*' ../agent.json)
+            curl --silent --show-error --cacert ca.pem --cert host.pem --key host.key -H "Authorization: Bearer $token"
+            """;
+        var report =
+            $$"""{"engine":"{{(lab.IsPostgreSql ? "postgresql" : "mysql")}}","address":"db3","port":{{lab.Port}},"agentPort":15000,"nodeName":"db3","intervalSeconds":5}""";
+        Assert.Contains(
+            "good only for the server db2",
+            await lab.RunAsync("db2", $"{Curl} --json '{report}' https://m1:3000/api/v2/agents"),
+            StringComparison.Ordinal
+        );
+        Assert.Matches(
+            "grpc-status: (7|16)",
+            await lab.RunAsync(
+                "db2",
+                $"head -c 5 /dev/zero >/tmp/empty; {Curl} --include -H 'Content-Type: application/grpc' --data-binary @/tmp/empty https://db3:15000/ham4db.agent.v2.InstanceAgent/OfferBackup"
+            )
+        );
     }
 
     private static async Task JoinAsync(Shop shop, string initOptions = "", string joinOptions = "")

@@ -51,11 +51,13 @@ internal sealed partial class Shop(Lab lab) : IDisposable
             .Replace("MANAGER-TOKEN", _secrets.GetValueOrDefault("MANAGER"), StringComparison.Ordinal)
             .Replace("TOKEN", _secrets.GetValueOrDefault("TOKEN"), StringComparison.Ordinal);
 
-    /// <summary>Runs the manual's commands for the hosts that exist.</summary>
-    public async Task FollowManualAsync()
+    /// <summary>Runs the manual's commands for the hosts that exist, except the one that it skips.</summary>
+    public async Task FollowManualAsync(string skips = "")
     {
         var last = "";
-        foreach (var (host, command) in Manual.Commands.Where(line => lab.Hosts.Contains(line.Host)))
+        foreach (
+            var (host, command) in Manual.Commands.Where(line => lab.Hosts.Contains(line.Host) && line.Command != skips)
+        )
         {
             last = await RunAsync(host, command);
         }

@@ -24,7 +24,7 @@ public sealed class Supplies : IAsyncLifetime
     {
         var packages = Environment.GetEnvironmentVariable("HAM4DB_PACKAGES") ?? Path.Combine(Folder, "packages");
         var (archive, release) = await DebianArchive.FindArchiveAsync("The production test", CancellationToken.None);
-        var optional = LongMatrix.IsWanted ? "postgresql" : "";
+        var optional = LongMatrix.IsWanted ? "postgresql python3 curl" : "";
         var names = Lab.Numbers.Select(host => $"10.0.0.{host.Value} {host.Key}");
         await File.WriteAllLinesAsync(Path.Combine(Folder, "names"), names);
         await RunAsync(

@@ -4,6 +4,7 @@
 #   hosts.sh DIRECTORY add HOST NUMBER [UNIT]             boots a host at 10.0.0.NUMBER; of the servers, only UNIT runs
 #   hosts.sh DIRECTORY run HOST COMMANDS                  runs shell commands there; /mnt is DIRECTORY/share
 #   hosts.sh DIRECTORY client COMMANDS                    runs them on the hosts' network, outside any host
+#   hosts.sh DIRECTORY beside PROGRAM ARGUMENT...         runs a program of this machine on that network
 #   hosts.sh DIRECTORY off HOST... | on HOST              a power failure, which loses unflushed data, and a boot
 #   hosts.sh DIRECTORY cut HOST | heal HOST               pulls its network cable, and puts it back
 #   hosts.sh DIRECTORY remove                             ends and deletes every host; the image stays
@@ -86,6 +87,9 @@ do_init() {
   { echo '127.0.0.1 localhost'; cat "$lab/names"; } >etc/hosts
   mount -t proc proc proc
   mount --bind -o ro proc/sys proc/sys
+  # Unlike the others, these settings belong to the host's own network namespace.
+  mount --bind proc/sys/net proc/sys/net
+  mount -o remount,bind,rw proc/sys/net
   [ ! -e proc/sysrq-trigger ] || mount --bind -o ro /dev/null proc/sysrq-trigger
   mount -t sysfs -o ro sysfs sys
   mount -t cgroup2 cgroup2 sys/fs/cgroup
@@ -108,6 +112,10 @@ do_run() {
   local pid
   pid=$(first_process "$1")
   nsenter --target "$pid" --all --root --wdns=/root "${plain[@]}" "${confined[@]}" bash -ec "$2"
+}
+
+do_beside() {
+  exec nsenter --net="/run/netns/$network" "$@"
 }
 
 do_client() {

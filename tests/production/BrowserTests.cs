@@ -1,0 +1,90 @@
+using System.Text.Json;
+using Microsoft.Playwright;
+
+namespace Ham4Db.Production.Tests;
+
+/// <summary>The setup through the web UI.</summary>
+public sealed class BrowserTests(Supplies supplies)
+{
+    private const int PatienceMilliseconds = 300_000;
+
+    [LongFact]
+    public async Task The_web_UI_creates_a_cluster_and_protects_it_again()
+    {
+        await using var lab = new Lab(supplies, "mariadb");
+        using var shop = new Shop(lab);
+        using var work = new TemporaryFolder();
+        await lab.AddAsync(["m1", .. shop.Servers]);
+        await shop.RunAsync("m1", "ham4db init");
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser = await LaunchAsync(playwright, lab, work.Path);
+        var page = await SignInAsync(browser, lab);
+
+        await ClickAsync(page, "Create a token");
+        var join = await page.GetByText("--token host.").InnerTextAsync();
+        foreach (var server in shop.Servers)
+        {
+            await shop.RunAsync(server, join);
+            await page.GetByRole(AriaRole.Checkbox, new() { Name = server }).CheckAsync();
+        }
+        await page.GetByLabel("Cluster name").FillAsync("shop");
+        await ConfirmAsync(page, "Create shop");
+        await page.GetByRole(AriaRole.Link, new() { Name = "Open shop" }).ClickAsync();
+        await Button(page, "Protected").WaitForAsync();
+
+        await lab.RunAsync("db1", "mariadb -e 'SET GLOBAL rpl_semi_sync_master_timeout = 10000'");
+        await ClickAsync(page, "Not protected");
+        await ClickAsync(page, "Protect");
+        await ConfirmAsync(page, "Protect shop");
+
+        await Button(page, "Protected").WaitForAsync();
+        Assert.EndsWith("Protected.", await shop.RunAsync("m1", "ham4db check shop"), StringComparison.Ordinal);
+    }
+
+    private static async Task<IBrowser> LaunchAsync(IPlaywright playwright, Lab lab, string directory)
+    {
+        var launcher = Path.Combine(directory, "browser");
+        await File.WriteAllTextAsync(
+            launcher,
+            $"#!/bin/sh\nexec '{string.Join("' '", lab.Command)}' beside chromium-headless-shell \"$@\"\n",
+            TestContext.Current.CancellationToken
+        );
+        await ProgramRun.OfAsync("chmod", ["+x", launcher]);
+        return await playwright.Chromium.LaunchAsync(
+            new()
+            {
+                ExecutablePath = launcher,
+                Args =
+                [
+                    "--disable-gpu",
+                    "--no-proxy-server",
+                    $"--host-resolver-rules=MAP m1 10.0.0.{Lab.Numbers["m1"]}",
+                ],
+            }
+        );
+    }
+
+    private static async Task<IPage> SignInAsync(IBrowser browser, Lab lab)
+    {
+        using var client = JsonDocument.Parse(await lab.RunAsync("m1", "cat /etc/ham4db/client.json"));
+        var page = await browser.NewPageAsync(new() { IgnoreHTTPSErrors = true, Locale = "en-US" });
+        page.SetDefaultTimeout(PatienceMilliseconds);
+        await page.GotoAsync("https://m1:3000/");
+        await page.Locator("input[type=password]").FillAsync(client.RootElement.GetProperty("Token").GetString()!);
+        await ClickAsync(page, "Sign in");
+        return page;
+    }
+
+    private static async Task ConfirmAsync(IPage page, string title)
+    {
+        await ClickAsync(page, "Preview");
+        await ClickAsync(page, title);
+        var ended = page.Locator("[data-setup-state=succeeded], [data-setup-state=failed]");
+        Assert.Contains("Done.", await ended.InnerTextAsync(), StringComparison.Ordinal);
+    }
+
+    private static Task ClickAsync(IPage page, string name) => Button(page, name).ClickAsync();
+
+    private static ILocator Button(IPage page, string name) =>
+        page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
+}
