@@ -21,10 +21,10 @@ public sealed class ContainerTests
         );
         var address = $"127.0.0.1:{FreePorts.Choose()}";
         var ham4db = $"podman exec --env HAM4DB_API=http://{address} manager ham4db";
-        // Podman would raise these limits, which a confined machine does not allow.
+        // Podman would raise these limits, which a confined machine does not allow, and crun refuses hybrid cgroups.
         var start = $"""
-            podman run --detach --name manager --pull never --network host --cap-drop all --read-only \
-              --ulimit nofile=$(ulimit -Hn) --ulimit nproc=$(ulimit -Hu | sed s/unlimited/-1/) \
+            podman --runtime runc run --detach --name manager --pull never --network host --cap-drop all --read-only \
+              --ulimit nofile=$(ulimit -Hn) --ulimit nproc=4096 \
               --volume data:/var/lib/ham4db --volume {work.Path}/ham4db.conf.json:/etc/ham4db.conf.json:ro \
               --env Ham4Db__ListenAddress={address} localhost/ham4db
             """;
@@ -87,7 +87,7 @@ public sealed class ContainerTests
 
     private static async Task BuildAsync(string work, string[] storage)
     {
-        await DebianPackages.NeedAsync("buildah podman crun mmdebstrap");
+        await DebianPackages.NeedAsync("buildah podman runc mmdebstrap");
         // vfs works on any file system, and leaves no mounts.
         await File.WriteAllTextAsync(
             $"{work}/storage.conf",
