@@ -54,7 +54,7 @@ public sealed class ContainerTests
                 await Bash.RunAsync("stat -c %u /proc/$(podman inspect -f {{.State.Pid}} manager)", storage)
             );
             await UntilAsync(
-                $"{ham4db} clusters --json | jq -e '.[0] | .instances == 3 and .outlook.candidate != null'"
+                $"{ham4db} clusters --json | jq -en 'input[0] | .instances == 3 and .outlook.candidate != null'"
             );
 
             servers.Primary.Kill();
