@@ -52,7 +52,7 @@ public sealed class UpgradeTests
         await connection.OpenAsync(Cancelled);
         await using var command = connection.CreateCommand();
         command.CommandText = """
-            UPDATE instances SET instance_id = replace(instance_id, $storedCluster, $cluster), input = replace(input, $storedCluster, $cluster);
+            UPDATE instances SET instance_id = replace(instance_id, $storedCluster, $cluster), input = replace(input, $storedCluster, $cluster), created_at = $now;
             UPDATE entities SET entity_id = replace(entity_id, $storedCluster, $cluster), state = replace(state, $storedRecovery, $recovery);
             UPDATE entity_inbox SET entity_id = replace(entity_id, $storedCluster, $cluster), body = replace(body, $storedRecovery, $recovery);
             """;
@@ -60,6 +60,9 @@ public sealed class UpgradeTests
         command.Parameters.AddWithValue("$cluster", cluster);
         command.Parameters.AddWithValue("$storedRecovery", StoredRecovery);
         command.Parameters.AddWithValue("$recovery", recovery);
+
+        // The recovery has just begun. With the age of the file, the purge would remove it.
+        command.Parameters.AddWithValue("$now", DateTime.UtcNow.Ticks);
         await command.ExecuteNonQueryAsync(Cancelled);
     }
 }

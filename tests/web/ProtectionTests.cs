@@ -44,6 +44,13 @@ public sealed class ProtectionTests(Chromium chromium)
         await visit.Page.Keyboard.PressAsync("Escape");
 
         await StoreAsync(fleet, setups);
+        var primary = members.Single(member => !member.Snapshot.IsReplica).Key;
+        await fleet.DecideAsync("shop", state =>
+            state with
+            {
+                Term = new(primary, DateTimeOffset.UtcNow) { IsProtected = true },
+            }
+        );
         await visit.OpenAsync("clusters/shop");
         await Assertions.Expect(visit.Text("Protected", exact: true)).ToBeVisibleAsync();
         await visit.PictureAsync("protection-protected");

@@ -58,7 +58,9 @@ public sealed class DetectionTrigger(
         {
             return;
         }
-        if (!starts.May("detect"))
+
+        // A failover can end within the throttle's interval, so an earlier finding must not hold back its cause.
+        if (!starts.May($"detect:{string.Join(' ', seen.Select(d => d.Code).Distinct())}"))
         {
             return;
         }

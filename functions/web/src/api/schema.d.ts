@@ -773,10 +773,12 @@ export interface components {
             source?: components["schemas"]["InstanceKey"] | null;
             /** @description The former primary that it still followed after it missed a change of the primary; null for none. */
             formerSource?: components["schemas"]["InstanceKey"] | null;
-            /** @description A recovery stopped its replication, and it has not been seen started since. */
+            /** @description A recovery, or a restart in a protected cluster, stopped its replication, and it has not been seen started since. */
             wasInterrupted?: boolean;
             /** @description It stopped replicating and became writable while the primary kept working. */
             hasDeparted?: boolean;
+            /** @description It has lost the primary's role, and has not been seen as a replica since. */
+            wasDemoted?: boolean;
             /** @description It is read-only. */
             isReadOnly?: boolean;
             /** @description It is read-only for privileged accounts too. */
@@ -1637,6 +1639,8 @@ export interface components {
             replicas: components["schemas"]["LeaseReplica"][];
             /** @description The size of the cluster if this manager answers from a shared store, and 0 otherwise. */
             members?: number;
+            /** @description This manager withholds the lease only because it has no store. The lease holds if no manager opposes it. */
+            isUnopposed?: boolean;
         };
         /**
          * @description A manager's decision about a write lease.
@@ -2638,6 +2642,8 @@ export interface components {
             waitsForReplicas: boolean;
             /** @description It was read-only for privileged accounts too. */
             isSuperReadOnly?: boolean;
+            /** @description Its replication was started. */
+            isStarted?: boolean;
         };
         /** @description The settings of MySQL and MariaDB that decide how much a semi-synchronous commit promises. */
         SemiSyncSafety: {
