@@ -155,6 +155,20 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
+    /// <summary>Has an agent apply the fault of a drill, which it later undoes by itself.</summary>
+    public Task<DrillAnswer> DrillAsync(
+        AgentAddress agent,
+        DrillRequest request,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.DrillAsync(request, cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+
     /// <summary>Takes one step of the setup on a joined host.</summary>
     public Task<SetupAnswer> SetUpAsync(
         AgentAddress agent,

@@ -108,6 +108,25 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
     /// <inheritdoc/>
     public long EpochOf(InstanceKey key) => directory.Find(key) is { } agent ? client.EpochOf(agent) : 0;
 
+    /// <inheritdoc/>
+    public Task StrikeAsync(DrillOrder order, CancellationToken cancellationToken)
+    {
+        var key = order.Server.Key;
+        var agent = directory.Find(key)
+            ?? throw new InstanceOperationException(
+                $"No agent is registered for {key}. Start ham4db-agent on its host."
+            );
+        var request = new DrillRequest
+        {
+            DrillId = order.Uid,
+            Epoch = (ulong)order.Epoch,
+            Member = order.Server.ToIdentity(),
+            Isolate = order.Fault == DrillFault.Isolate,
+            DurationMs = (uint)order.Duration.TotalMilliseconds,
+        };
+        return client.DrillAsync(agent, request, LookTime, cancellationToken);
+    }
+
     private ActRequest RequestFor(InstanceCommand command, ControlOrder order)
     {
         var role = order.Role switch

@@ -83,6 +83,7 @@ internal static class CommandGroups
             ]
         ),
         ("Add, rebuild and restart", ["discover", "replica", "rebuild", "rebuilds", "rolling-restart"]),
+        ("Sites and drills", ["place", "site", "drill", "schedule"]),
         ("Move replicas", [.. Moves, "can-replicate-from"]),
         (
             "One instance",

@@ -37,6 +37,7 @@ public sealed class LayerTests
         "Monitoring",
         "Services",
         "RollingRestarts",
+        "Jobs",
         "Setup",
         "Retention",
         "Alerts",

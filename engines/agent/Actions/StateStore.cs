@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Google.Protobuf;
+using Ham4Db.OpenGaussAgent.Drills;
 using Ham4Db.OpenGaussAgent.Fencing;
 
 namespace Ham4Db.OpenGaussAgent.Actions;
@@ -15,6 +16,7 @@ internal class StateStore
     private readonly string _state;
     private readonly string _lease;
     private readonly string _term;
+    private readonly string _drill;
 
     public StateStore(string folder)
     {
@@ -23,6 +25,7 @@ internal class StateStore
         _state = Path.Combine(folder, "state.json");
         _lease = Path.Combine(folder, "lease.json");
         _term = Path.Combine(folder, "term.json");
+        _drill = Path.Combine(folder, "drill.json");
         if (!Directory.Exists(folder))
         {
             Directory.CreateDirectory(folder, Own);
@@ -36,6 +39,10 @@ internal class StateStore
     public StoredLease LoadLease() => Load(_lease, new([]), StoredJson.Default.StoredLease);
 
     public StoredTerm LoadTerm() => Load(_term, new("", 0, 0, []), StoredJson.Default.StoredTerm);
+
+    public StoredDrill LoadDrill() => Load(_drill, new("", "", 0, IsUndone: true), StoredJson.Default.StoredDrill);
+
+    public void SaveDrill(StoredDrill drill) => Write(_drill, drill, StoredJson.Default.StoredDrill);
 
     public void SaveTerm(StoredTerm term) => Write(_term, term, StoredJson.Default.StoredTerm);
 

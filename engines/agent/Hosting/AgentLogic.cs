@@ -1,6 +1,7 @@
 using Ham4Db.OpenGaussAgent.Access;
 using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Drills;
 using Ham4Db.OpenGaussAgent.Fencing;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Rebuilding;
@@ -20,6 +21,8 @@ internal static class AgentLogic
             .AddSingleton<OperationDesk>()
             .AddSingleton<LeaseTable>()
             .AddSingleton<TermFile>()
+            .AddSingleton<DrillFaults>()
+            .AddHostedService(provider => provider.GetRequiredService<DrillFaults>())
             .AddSingleton<ActionRunner>()
             .AddSingleton<RebuildJournal>()
             .AddSingleton<RebuildActions>()

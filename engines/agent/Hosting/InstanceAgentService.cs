@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Ham4Db.OpenGaussAgent.Access;
 using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Drills;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Joining;
 using Ham4Db.OpenGaussAgent.MySql;
@@ -15,6 +16,7 @@ internal sealed class InstanceAgentService(
     OperationDesk desk,
     LeaseTable leases,
     TermFile term,
+    DrillFaults drills,
     IDatabase database,
     ServerProof proof,
     BackupDonor? donor = null,
@@ -47,6 +49,13 @@ internal sealed class InstanceAgentService(
         EnsureRightServer();
         var caller = context.GetHttpContext().Features.Get<Caller>()?.Name ?? "";
         return runner.ActAsync(request, caller, context.CancellationToken);
+    }
+
+    public override async Task<DrillAnswer> Drill(DrillRequest request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        await drills.StrikeAsync(request, context.CancellationToken);
+        return new();
     }
 
     public override Task<Operation> GetOperation(OperationRequest request, ServerCallContext context) =>

@@ -116,6 +116,12 @@ internal static partial class Log
     [LoggerMessage(51, LogLevel.Warning, "{File} is damaged and is ignored. A manager may repeat its operation.")]
     public static partial void DamagedOperation(ILogger logger, string file);
 
+    [LoggerMessage(90, LogLevel.Warning, "Drill {Id}: the server was {Fault} on purpose.")]
+    public static partial void DrillBegun(ILogger logger, string id, string fault);
+
+    [LoggerMessage(91, LogLevel.Warning, "The fault of drill {Id} was not undone: {Message}")]
+    public static partial void DrillNotUndone(ILogger logger, string id, string message);
+
     [LoggerMessage(60, LogLevel.Information, "The managers have sent new accounts. The agent restarts to use them.")]
     public static partial void RestartsForSettings(ILogger logger);
 

@@ -20,6 +20,8 @@ internal class ServerProcess(DatabaseOptions options)
 
     public virtual bool MaySignal(int pid) => ProcessTable.MaySignal(pid);
 
+    public virtual void Kill(int pid) => ProcessTable.Kill(pid, ProcessTable.Find(pid)?.StartTicks ?? 0);
+
     public virtual void Suspend(int pid) => ProcessTable.Suspend(pid);
 
     public virtual void Resume(int pid) => ProcessTable.Resume(pid);

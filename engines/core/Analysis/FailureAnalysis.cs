@@ -48,7 +48,7 @@ public static class FailureAnalysis
         InstanceKey? surplus
     )
     {
-        var replicas = topology.ReplicasOf(member.Key);
+        var replicas = topology.LocalReplicasOf(member.Key);
         var input = Observe(topology, member, replicas, policy, now) with
         {
             HasRival = !member.HasDeparted && rivals.Any(r => r != member.Key),
@@ -103,6 +103,8 @@ public static class FailureAnalysis
             or FindingAction.MakeWritable when member.IsDemoted || topology.Primary?.Key != member.Key =>
                 FindingAction.Detect,
             FindingAction.RecoverCoPrimary when member.IsDemoted => FindingAction.Detect,
+            // The reconciler replaces the leader of a standby site, and keeps its replicas at that site.
+            FindingAction.RecoverIntermediatePrimary when topology.IsAtStandbySite(member) => FindingAction.Detect,
             var action => action,
         };
 

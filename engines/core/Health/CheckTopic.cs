@@ -59,4 +59,13 @@ public static class CheckTopic
 
     /// <summary>Whether the candidate of a switchover reaches the primary's position.</summary>
     public const string Position = "position";
+
+    /// <summary>What the loss of a zone would cost.</summary>
+    public const string Zones = "zones";
+
+    /// <summary>What the promotion of a standby site would lose.</summary>
+    public const string Sites = "sites";
+
+    /// <summary>When a failover was last rehearsed.</summary>
+    public const string Drill = "drill";
 }

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Sites;
 
 namespace Ham4Db.Core.Health;
 
@@ -39,6 +40,7 @@ public static class FailoverReadiness
             OfGate(topology, primary, gate),
             .. OfPlan(topology, plan),
             .. OfSettings(topology),
+            .. ZoneOutlook.Check(topology, policy, gate),
         ];
     }
 

@@ -184,6 +184,7 @@ public static class HealthVerdict
                         or DifferenceKind.WaitsForReplicas
                         or DifferenceKind.FormerSource
                         or DifferenceKind.Credentials
+                        or DifferenceKind.WrongAcknowledgers
             )
             .Where(difference => !MemberHealth.IsExcused(facts.Topology.Members[difference.Instance]))
             .DistinctBy(difference => difference.Kind)

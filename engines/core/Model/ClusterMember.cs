@@ -91,6 +91,10 @@ public sealed record ClusterMember : StoredRecord
     [JsonIgnore]
     public bool HoldsProtectedTerm { get; init; }
 
+    /// <summary>The placement of its cluster; see <see cref="MemberPlacement"/>.</summary>
+    [JsonIgnore]
+    public Placement? Placement { get; init; }
+
     /// <summary>Promotion rule in force: registered, else detected, else neutral.</summary>
     public PromotionRule PromotionRule { get; init; } = PromotionRule.Neutral;
 

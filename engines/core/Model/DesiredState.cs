@@ -18,6 +18,9 @@ public sealed record DesiredState : StoredRecord
     /// <summary>Servers outside the cluster from which a primary replicates on its default channel.</summary>
     public IReadOnlyList<InstanceKey> OutsideSources { get; init; } = [];
 
+    /// <summary>The zones, sites and permanent rules of the servers; null if an operator has set none.</summary>
+    public Placement? Placement { get; init; }
+
     /// <summary>The entry of a member; null if it has none.</summary>
     public DesiredMember? Find(InstanceKey key) => Members.FirstOrDefault(member => member.Key == key);
 

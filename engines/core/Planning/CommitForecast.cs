@@ -1,6 +1,7 @@
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Reconciliation;
+using Ham4Db.Core.Sites;
 
 namespace Ham4Db.Core.Planning;
 
@@ -122,6 +123,7 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
             context.Kind == RecoveryKind.PlannedTakeover
             && !context.Policy.OldPrimaryStaysPrimary
             && HasReplicaSide(context.Old.Snapshot)
+            && MayOldAcknowledge(candidate)
             && ReplicationCompatibility.CanReplicateFrom(context.Old, candidate.Member, context.Policy).Can;
         var list = FixedNamesOf(candidate.Member.Snapshot);
         var replicas = candidate
@@ -131,10 +133,26 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
                 member.Snapshot.Replication is not ({ ReceiverErrorNumber: AccessDenied } or { IsTimelineFixed: true })
             )
             .Where(member => list is null || list.Includes(member.Snapshot.SemiSync.StandbyName))
-            .Where(member => AcknowledgingReplicas.IsWilling(member) && !AcknowledgingReplicas.HoldsBackReplay(member))
+            .Where(member => WouldAcknowledge(member, candidate) && !AcknowledgingReplicas.HoldsBackReplay(member))
             .DistinctBy(IdentityOf);
         return replicas.Count() + (oldFollows ? 1 : 0);
     }
+
+    // A replica that is repointed gets the setting that the placement requires.
+    private static bool WouldAcknowledge(ClusterMember replica, CandidateAssessment candidate) =>
+        replica.MayAcknowledge(candidate.Member)
+        && (
+            AcknowledgingReplicas.IsWilling(replica)
+            || (
+                replica.HasAcknowledgerRules()
+                && replica.Snapshot.SemiSync.IsAvailable
+                && candidate.Followers.Contains(replica)
+            )
+        );
+
+    // A PostgreSQL primary has no standby name yet, so a managed list gets it only after the switchover.
+    private static bool MayOldAcknowledge(CandidateAssessment candidate) =>
+        candidate.Context.Old.MayAcknowledge(candidate.Member) && !ManagedStandbyNames.AreUsedBy(candidate.Member);
 
     // MySQL has one plugin for each side.
     private static bool HasReplicaSide(InstanceSnapshot server) =>

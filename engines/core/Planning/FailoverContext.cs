@@ -71,6 +71,17 @@ sealed class FailoverContext
 
     public bool IsDirect(ClusterMember member) => Topology.SourceOf(member.Key)?.Key == Old.Key;
 
+    /// <summary>The site at which the new primary has to be.</summary>
+    public string Site => Policy.Site ?? Old.FindSite();
+
+    public bool ChangesSite => Site != Old.FindSite();
+
+    /// <summary>Whether a member is at neither the old nor the new primary's site, so that nothing waits for it.</summary>
+    public bool IsBystander(ClusterMember member) => !member.SharesSiteWith(Old) && member.FindSite() != Site;
+
+    /// <summary>The direct replicas that may have acknowledged the old primary's commits.</summary>
+    public IReadOnlyList<ClusterMember> LocalReplicas => Topology.LocalReplicasOf(Old.Key);
+
     /// <summary>Whether a standby cannot become a primary, because the old one came back without what it has.</summary>
     public bool IsOverwritten(ClusterMember member) =>
         Policy.Overwritten.Contains(member.Key) || (_isOldOutdated && OlderState.IsOverwritten(member.Snapshot));
@@ -86,7 +97,8 @@ sealed class FailoverContext
     /// <summary>Whether the commits of a successor are to wait for replicas.</summary>
     public bool UsesSemiSync => Acknowledgers > 0;
 
-    int Acknowledgers => Math.Max(Old.Snapshot.SemiSync.CountRequired(), Topology.Desired.Durability.Acknowledgers);
+    public int Acknowledgers =>
+        Math.Max(Old.Snapshot.SemiSync.CountRequired(), Topology.Desired.Durability.Acknowledgers);
 
     /// <summary>
     /// How many acknowledgements a successor is told to wait for; null if its own setting suffices. Unless the policy is

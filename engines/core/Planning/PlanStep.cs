@@ -16,4 +16,10 @@ public sealed record PlanStep(int Stage, PlanStepKind Kind, InstanceKey Target, 
 
     /// <summary>How the target finds its place in the log of the source that it is pointed at.</summary>
     public Positioning Positioning { get; init; }
+
+    /// <summary>Whether a MySQL or MariaDB target is to acknowledge its new source; null leaves its setting as it is.</summary>
+    public bool? Acknowledges { get; init; }
+
+    /// <summary>The same for the old primary, in case the step is undone.</summary>
+    public bool? AcknowledgesOldPrimary { get; init; }
 }

@@ -163,6 +163,7 @@ static class PlanSteps
         var movable = candidate
             .Followers.Where(m =>
                 context.IsDirect(m)
+                && m.MayAcknowledge(candidate.Member)
                 && m.Snapshot
                     is {
                         SemiSync.ReplicaActive: true,
@@ -220,7 +221,12 @@ static class PlanSteps
             Positioning.PseudoGtid => $"Point {key} at {source}, at the position found by Pseudo-GTID.",
             _ => $"Point {key} at {source}.",
         };
-        return new PlanStep(stage, PlanStepKind.Repoint, key, source, description) { Positioning = way };
+        return new PlanStep(stage, PlanStepKind.Repoint, key, source, description)
+        {
+            Positioning = way,
+            Acknowledges = replica.FindReplicaSide(candidate.Member),
+            AcknowledgesOldPrimary = replica.FindReplicaSide(candidate.Context.Old),
+        };
     }
 
     /// <summary>Whoever was or may still be a writable primary: the lost one, those that lost the role before, and co-primaries that cannot be reached.</summary>

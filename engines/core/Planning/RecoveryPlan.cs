@@ -53,6 +53,12 @@ public sealed record RecoveryPlan : StoredRecord
     /// <summary>The timeout and wait point that the primary gets before it accepts writes; null leaves its own.</summary>
     public SemiSyncSafety? SemiSyncSafety { get; init; }
 
+    /// <summary>The synchronous_standby_names that the placement requires on the new primary; null if it has no say.</summary>
+    public string? StandbyNames { get; init; }
+
+    /// <summary>The site to which the primary moves; null if it stays at its own.</summary>
+    public string? Site { get; init; }
+
     /// <summary>Whether the new primary's commits would be acknowledged; null if they would not wait for replicas.</summary>
     public CommitForecast? Commits { get; init; }
 

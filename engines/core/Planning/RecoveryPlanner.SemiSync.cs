@@ -100,6 +100,11 @@ public static partial class RecoveryPlanner
         {
             return $"It does not replicate directly from {primary}.";
         }
+        if (!member.MayAcknowledge(topology.Members[primary]))
+        {
+            return "Its placement forbids it to acknowledge.";
+        }
+
         if (!member.IsLastCheckValid)
         {
             return "It cannot be reached.";

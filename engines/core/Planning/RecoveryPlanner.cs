@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Sites;
 
 namespace Ham4Db.Core.Planning;
 
@@ -104,6 +105,13 @@ public static partial class RecoveryPlanner
             UsesPositions = chosen.UsesPositions,
             UsesSemiSync = context.UsesSemiSync,
             Commits = commits,
+            Site = context.ChangesSite ? context.Site : null,
+            StandbyNames =
+                context.UsesSemiSync
+                && ManagedStandbyNames.AreUsedBy(chosen.Member)
+                && chosen.Member.Snapshot.SemiSync.FixedStandbyNames is null
+                    ? ManagedStandbyNames.For(context.Topology, chosen.Member, context.Acknowledgers).ToString()
+                    : null,
             // A short timeout of its own is what lets a primary without replicas commit.
             SemiSyncSafety =
                 commits?.Outcome == CommitOutcome.Acknowledged

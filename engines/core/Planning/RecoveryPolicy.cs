@@ -78,4 +78,7 @@ public sealed record RecoveryPolicy
 
     /// <summary>A switchover cannot make the old primary a replica, as on PostgreSQL without an agent.</summary>
     public bool OldPrimaryStaysPrimary { get; init; }
+
+    /// <summary>The site to which an operator moves the primary; null keeps it at its own.</summary>
+    public string? Site { get; init; }
 }

@@ -19,6 +19,9 @@ public interface IInstanceControl
     /// <summary>The epoch below which the agent of an instance is known to refuse orders. It makes no call.</summary>
     long EpochOf(InstanceKey key);
 
+    /// <summary>Has the agent of a primary apply the fault of a drill.</summary>
+    Task StrikeAsync(DrillOrder order, CancellationToken cancellationToken);
+
     /// <summary>The file systems of an instance's data and logs; empty if it has no agent that reports them.</summary>
     Task<IReadOnlyList<DiskUsage>> ReadDisksAsync(InstanceKey key, CancellationToken cancellationToken);
 

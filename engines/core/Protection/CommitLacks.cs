@@ -24,12 +24,12 @@ internal static class CommitLacks
     private static readonly SettingRisk Truncation = new("init_rpl_role", "SLAVE", "", "init_rpl_role=MASTER");
 
     public static IEnumerable<ProtectionLack> Of(ProtectionFacts facts) =>
-        OfPrimary(facts.Topology)
+        OfPrimary(facts.Topology, facts.Candidate)
             .Concat(OfPolicy(facts.Topology))
             .Concat(facts.Reachable.SelectMany(server => OfWaiting(server.Snapshot, facts.SetupOf(server.Key))))
             .Concat(facts.Reachable.SelectMany(server => OfDurability(server.Snapshot)));
 
-    private static IEnumerable<ProtectionLack> OfPrimary(ClusterTopology topology)
+    private static IEnumerable<ProtectionLack> OfPrimary(ClusterTopology topology, InstanceKey? candidate)
     {
         if (topology.Primary is not { IsLastCheckValid: true } primary)
         {
@@ -55,13 +55,22 @@ internal static class CommitLacks
         var acknowledging = AcknowledgingReplicas
             .Of(topology, primary)
             .FindAll(replica => IsWaitedFor(replica, server));
-        if (acknowledging.Count <= Math.Max(1, Math.Max(desired, required)))
+        var needed = Math.Max(1, Math.Max(desired, required));
+        if (acknowledging.Count <= needed || IsStarvedByPlacement(topology, candidate, needed))
         {
             yield return new(
                 LackCode.TooFewAcknowledgers,
                 "After a failover, too few replicas would be left to acknowledge commits.",
-                $"Keep one more direct replica than commits wait for. {Remedies.Acknowledge(server)}",
-                [.. topology.DescendantsOf(server.Key).Except(acknowledging).Select(replica => replica.Key)]
+                primary.HasAcknowledgerRules()
+                    ? "Add a replica that the placement allows to acknowledge, or spread the servers over three zones."
+                    : $"Keep one more direct replica than commits wait for. {Remedies.Acknowledge(server)}",
+                [
+                    .. topology
+                        .DescendantsOf(server.Key)
+                        .Where(primary.SharesSiteWith)
+                        .Except(acknowledging)
+                        .Select(replica => replica.Key),
+                ]
             );
         }
 
@@ -145,6 +154,14 @@ internal static class CommitLacks
                 $"Use {risk.Advice}, also after a restart.",
                 [server.Key]
             ));
+
+    private static bool IsStarvedByPlacement(ClusterTopology topology, InstanceKey? candidate, int needed) =>
+        candidate is { } key
+        && topology.Members.TryGetValue(key, out var successor)
+        && successor.HasAcknowledgerRules()
+        && topology
+            .ReplicasOf(topology.Primary!.Key)
+            .Count(replica => replica.Key != key && replica.MayAcknowledge(successor)) < needed;
 
     private static bool IsWaitedFor(ClusterMember replica, InstanceSnapshot primary)
     {

@@ -90,7 +90,7 @@ internal static class FailoverLacks
         }
 
         var missing = topology
-            .ReplicasOf(primary.Key)
+            .LocalReplicasOf(primary.Key)
             .Select(replica => replica.Key)
             .Where(key => topology.CanonicalKey(key) == key && !witnesses.Contains(key.ToString()))
             .ToList();

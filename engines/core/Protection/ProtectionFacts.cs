@@ -19,9 +19,11 @@ public sealed record ProtectionFacts(ClusterTopology Topology, GatePolicy Gate, 
     /// <summary>The users and roles that, by the operator's word, no application uses.</summary>
     public IReadOnlyList<string> AdministratorAccounts { get; init; } = [];
 
-    /// <summary>The members, each under one address.</summary>
+    /// <summary>The members at the primary's site, each under one address. A standby site has no part in the promise.</summary>
     internal IEnumerable<ClusterMember> Servers =>
-        Topology.Members.Values.Where(member => Topology.CanonicalKey(member.Key) == member.Key);
+        Topology.Members.Values.Where(member =>
+            Topology.CanonicalKey(member.Key) == member.Key && !Topology.IsAtStandbySite(member)
+        );
 
     /// <summary>The members whose snapshots are current.</summary>
     internal IEnumerable<ClusterMember> Reachable => Servers.Where(member => member.IsLastCheckValid);

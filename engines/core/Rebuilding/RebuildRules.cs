@@ -73,11 +73,14 @@ public static class RebuildRules
     /// <summary>The servers with a complete copy of the data, best first. The primary is last.</summary>
     public static IEnumerable<ClusterMember> Donors(ClusterTopology topology, ClusterMember primary, InstanceKey key)
     {
-        var dataCenter = topology.Members.GetValueOrDefault(key)?.Snapshot.DataCenter;
+        var target = topology.Members.GetValueOrDefault(key);
+        var dataCenter = target?.Snapshot.DataCenter;
+        var site = (target ?? primary).FindSite();
         return topology
             .ReplicasOf(primary.Key)
             .Where(replica => replica.Key != key && IsHealthy(replica))
-            .OrderBy(replica => replica.Snapshot.DataCenter != dataCenter)
+            .OrderBy(replica => replica.FindSite() != site)
+            .ThenBy(replica => replica.Snapshot.DataCenter != dataCenter)
             .ThenBy(replica => replica.Snapshot.LagSeconds)
             .ThenBy(replica => replica.Key)
             .Append(primary);

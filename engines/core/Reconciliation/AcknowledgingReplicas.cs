@@ -11,7 +11,7 @@ internal static class AcknowledgingReplicas
             .. topology
                 .ReplicasOf(primary.Key)
                 .Where(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true })
-                .Where(IsWilling),
+                .Where(replica => IsWilling(replica) && replica.MayAcknowledge(primary)),
         ];
 
     /// <summary>A MySQL replica decides for itself whether it acknowledges. For a standby, the primary decides.</summary>

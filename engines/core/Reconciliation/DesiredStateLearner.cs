@@ -166,6 +166,14 @@ public static class DesiredStateLearner
             FormerSource = isOnFormerPrimary ? source : null,
             WasInterrupted = isOwedStart && !(member.IsLastCheckValid && MemberDifferences.IsStarted(channel)),
             Channel = channel.Channel,
+            // The placement overrides the replica's own setting, which comes back when the rules are removed.
+            Acknowledges =
+                entry.Acknowledges
+                || (
+                    member.HasAcknowledgerRules()
+                    && member.Snapshot.SemiSync.IsAvailable
+                    && member.Key.Engine == DatabaseEngine.MySql
+                ),
             Options = channel.Options ?? entry.Options,
         };
     }

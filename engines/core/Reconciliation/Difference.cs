@@ -11,4 +11,8 @@ public sealed record Difference(InstanceKey Instance, DifferenceKind Kind, strin
 {
     /// <summary>Whether its repair completes a change of the primary, which does not depend on automatic recovery.</summary>
     public bool IsRejoin() => Kind is DifferenceKind.LeftBehind or DifferenceKind.FormerPrimary;
+
+    /// <summary>Whether its repair follows an operator's placement, which does not depend on automatic recovery either.</summary>
+    public bool IsAboutPlacement() =>
+        Kind is DifferenceKind.WrongAcknowledgers or DifferenceKind.WrongSource or DifferenceKind.LostLeader;
 }

@@ -38,4 +38,13 @@ public enum DifferenceKind
 
     /// <summary>The primary cannot be copied while its commits wait, and they wait for the replica that needs the copy.</summary>
     BlockedCopy,
+
+    /// <summary>Commits wait for other replicas than the placement allows.</summary>
+    WrongAcknowledgers,
+
+    /// <summary>A replica follows another site although it is not the leader of its own, or a leader does not follow the primary.</summary>
+    WrongSource,
+
+    /// <summary>A replica at a standby site has lost its source.</summary>
+    LostLeader,
 }

@@ -60,6 +60,15 @@ public static class Differences
         {
             differences.Add(durability.Difference);
         }
+
+        // A repair of the durability writes the whole list too.
+        var isListRewritten = differences.Exists(difference =>
+            difference.Instance == primary.Key && difference.Obstacle.Length == 0
+        );
+        if (!isListRewritten && PlacementDifferences.OfPrimary(topology, primary) is { } names)
+        {
+            differences.Add(names);
+        }
         if (BlocksItsCopy(topology, primary))
         {
             var description =

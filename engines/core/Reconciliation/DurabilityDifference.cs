@@ -1,6 +1,7 @@
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Sites;
 
 namespace Ham4Db.Core.Reconciliation;
 
@@ -75,7 +76,7 @@ internal sealed record DurabilityDifference(Difference Difference, int Count, st
             return new(
                 new Difference(key, kind, description, cause),
                 target,
-                NamesFor(primary, desired, replicas, target)
+                NamesFor(topology, primary, replicas, target)
             );
         }
     }
@@ -95,15 +96,14 @@ internal sealed record DurabilityDifference(Difference Difference, int Count, st
             return $"The policy is to block. To release the commits, run 'ham4db desired {topology.ClusterId} --acknowledgers 0'.";
         }
 
-        var silent = topology.Members.Values.Count(m => m is { IsLastCheckValid: false, RefusesConnections: false });
-        return silent * 2 > topology.Members.Count
-            ? $"Most members are silent, and may have replaced {primary.Key}."
-            : "";
+        var site = topology.SiteOf(primary).ToList();
+        var silent = site.Count(m => m is { IsLastCheckValid: false, RefusesConnections: false });
+        return silent * 2 > site.Count ? $"Most members are silent, and may have replaced {primary.Key}." : "";
     }
 
     private static string NamesFor(
+        ClusterTopology topology,
         ClusterMember primary,
-        DesiredDurability desired,
         List<ClusterMember> replicas,
         int count
     )
@@ -113,8 +113,13 @@ internal sealed record DurabilityDifference(Difference Difference, int Count, st
             return "";
         }
 
+        if (ManagedStandbyNames.AreUsedBy(primary))
+        {
+            return ManagedStandbyNames.For(topology, primary, count).ToString();
+        }
+
         var current = primary.Snapshot.SemiSync.SynchronousStandbyNames;
-        var list = Model.StandbyNames.Parse(current.Length > 0 ? current : desired.StandbyNames);
+        var list = Model.StandbyNames.Parse(current.Length > 0 ? current : topology.Desired.Durability.StandbyNames);
         var streaming = replicas.ConvertAll(replica => replica.Snapshot.SemiSync.StandbyName);
         var names =
             streaming.Count(list.Includes) >= count

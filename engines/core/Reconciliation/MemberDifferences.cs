@@ -49,13 +49,16 @@ internal static partial class MemberDifferences
             yield break;
         }
 
-        foreach (var difference in OfSettings(entry, member.Snapshot, policy))
+        var mayAcknowledge = topology.SourceOf(key) is not { } source || member.MayAcknowledge(source);
+        var placement = entry.FormerSource is null ? PlacementDifferences.OfReplica(topology, member) : [];
+        var desired = mayAcknowledge ? entry : entry with { Acknowledges = false };
+        foreach (var difference in OfSettings(desired, member.Snapshot, policy).Concat(placement))
         {
             yield return difference;
         }
 
         var isAcknowledger = topology.Desired.Durability.Acknowledgers > 0 && entry.Source == primary.Key;
-        if (isAcknowledger && AcknowledgingReplicas.MustReconnect(member, primary))
+        if (isAcknowledger && mayAcknowledge && AcknowledgingReplicas.MustReconnect(member, primary))
         {
             yield return new(key, DifferenceKind.NotAcknowledging, $"{key} does not acknowledge commits.");
         }

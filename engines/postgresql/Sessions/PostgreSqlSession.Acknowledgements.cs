@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Sites;
 using Ham4Db.Engines.PostgreSql.Probing;
 using Ham4Db.Engines.PostgreSql.Slots;
 
@@ -65,7 +66,7 @@ internal sealed partial class PostgreSqlSession
     public async Task AdmitAsync(string standby, CancellationToken cancellationToken)
     {
         var set = StandbyNames.Parse((await ReadFactsAsync(cancellationToken)).SynchronousStandbyNames);
-        if (set.Count == 0 || set.Includes(standby))
+        if (set.Count == 0 || set.Includes(standby) || set.Includes(ManagedStandbyNames.Marker))
         {
             return;
         }

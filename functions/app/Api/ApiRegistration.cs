@@ -11,6 +11,7 @@ using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.Api.Web;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Jobs;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.RollingRestarts;
 using Ham4Db.Functions.Services;
@@ -41,10 +42,13 @@ public static class ApiRegistration
             .AddSingleton<FleetLookup>()
             .AddSingleton<RoleChecks>()
             .AddRollingRestarts()
+            .AddJobs()
             .AddSetup()
             .AddSingleton<Audit>()
             .AddSingleton<Instances>()
             .AddSingleton<Recoveries>()
+            .AddSingleton<SiteChanges>()
+            .AddSingleton<DesiredChanges>()
             .AddSingleton<RecoveryHistory>()
             .AddSingleton<Decisions>()
             .AddSingleton<OperationRunner>()
@@ -145,6 +149,8 @@ public static class ApiRegistration
             .AddEndpoints<AlertEndpoints>()
             .AddEndpoints<SnapshotEndpoint>()
             .AddEndpoints<RollingRestartEndpoints>()
+            .AddEndpoints<SiteEndpoints>()
+            .AddEndpoints<JobEndpoints>()
             .AddEndpoints<RoleEndpoints>()
             .AddEndpoints<AgentEndpoints>()
             .AddEndpoints<RejoinEndpoints>()

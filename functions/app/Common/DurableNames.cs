@@ -31,6 +31,8 @@ public static class DurableNames
     public const string RejoinOldPrimary = "RejoinOldPrimary";
     public const string RepointReplicas = "RepointReplicas";
     public const string RestartCluster = "RestartCluster";
+    public const string RunJob = "RunJob";
+    public const string RunJobStep = "RunJobStep";
     public const string RunRestartStep = "RunRestartStep";
     public const string RunSetupStep = "RunSetupStep";
     public const string SetUpCluster = "SetUpCluster";

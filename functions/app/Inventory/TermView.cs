@@ -67,7 +67,10 @@ internal static class TermView
 
         // The snapshot does not list the replicas that connected after it, so each of them has to speak for itself.
         var areOthersSeen = members.All(other =>
-            other.IsLastCheckValid || other.Key == member.Key || state.Demoted.Any(d => d.Key == other.Key)
+            other.IsLastCheckValid
+            || other.Key == member.Key
+            || state.FindSite(other.Key) != state.FindSite(member.Key)
+            || state.Demoted.Any(d => d.Key == other.Key)
         );
         var isComplete = term.Precedes(member) ? member.RestartedReadOnly : IsInheritanceKnown(state, term);
         if (!areOthersSeen || !isComplete)

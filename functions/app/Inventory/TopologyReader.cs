@@ -301,6 +301,7 @@ public sealed class TopologyReader(
     )
     {
         var row = FleetTables.RowKey(member.Key);
+        var placement = state.Desired.Placement;
         var isRebuilding = state.IsRebuilding(member.Key);
         var registered =
             state.PromotionRules.TryGetValue(row, out var rule) && rule.ExpiresAt > now
@@ -319,7 +320,11 @@ public sealed class TopologyReader(
             HasDeparted = state.Desired.Find(member.Key) is { HasDeparted: true },
             InMaintenance = isRebuilding || state.Maintenance.GetValueOrDefault(row)?.IsActive(now) == true,
             Downtime = state.Downtimes.TryGetValue(row, out var downtime) && downtime.EndsAt > now ? downtime : null,
-            PromotionRule = registered ?? member.Snapshot.DetectedPromotionRule ?? PromotionRule.Neutral,
+            Placement = placement,
+            PromotionRule =
+                placement?.Of(member.Key).NeverPromote == true
+                    ? PromotionRule.MustNot
+                    : registered ?? member.Snapshot.DetectedPromotionRule ?? PromotionRule.Neutral,
             VirtualHost = state.VirtualNames.GetValueOrDefault(row, ""),
             IsDemoted = state.Demoted.Any(d => d.Matches(member.Snapshot)),
             IsUnfenced = state.Demoted.Any(d =>

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Recovery;
@@ -44,7 +45,7 @@ public sealed class FailureConfirmation(
             return;
         }
         await cluster.ReloadAsync(cancellationToken);
-        var replicas = cluster.Topology.ReplicasOf(source.Key).Select(r => cluster.Instances[r.Key]).ToList();
+        var replicas = cluster.Topology.LocalReplicasOf(source.Key).Select(r => cluster.Instances[r.Key]).ToList();
         var again = PingAsync(source, source.Member.Allow(PingTimeout), cancellationToken);
         await probes.ProbeAsync(replicas, cancellationToken);
         source.Outage?.NoteReceived(replicas.Select(r => r.Member), time.GetSteadyNow());

@@ -39,7 +39,7 @@ public sealed partial class AutoRebuild(
         var isChosen = ClusterNames.Of(options, topology).AreChosenBy(options.AutoRebuildClusterFilters);
         return state
             .Demoted.Where(d => d.ApprovalUid.Length == 0 && (d.AwaitsDecision || d.Key.Engine == DatabaseEngine.MySql))
-            .Where(d => (isChosen && !d.WasRebuildTried) || (d.WasProtected && MayTry(state, d, now)))
+            .Where(d => (isChosen && !d.WasRebuildTried) || (d.IsRebuiltAutomatically() && MayTry(state, d, now)))
             .Select(d => topology.Members.GetValueOrDefault(d.Key))
             .OfType<ClusterMember>()
             .Where(member =>

@@ -228,7 +228,11 @@ public sealed class ReplicaAttachment(
         {
             var own = topology.Desired.Find(server.Key);
             var acknowledges = own?.Source is null ? topology.Desired.Durability.Acknowledgers > 0 : own.Acknowledges;
-            await session.SetSemiSyncReplicaAsync(acknowledges || server.SemiSync.ReplicaEnabled, cancellationToken);
+            var placed = topology.FindReplicaSide(server.Key, topology.Primary!.Key);
+            await session.SetSemiSyncReplicaAsync(
+                placed ?? (acknowledges || server.SemiSync.ReplicaEnabled),
+                cancellationToken
+            );
             await session.SetSemiSyncSourceAsync(enabled: false, cancellationToken);
         }
     }

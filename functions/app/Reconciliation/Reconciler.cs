@@ -204,7 +204,7 @@ public sealed class Reconciler(
             return;
         }
 
-        if (await IsAutomaticAsync(primary.Key, concernsDurability: true, topology, cancellationToken))
+        if (await IsAutomaticAsync(primary.Key, topology.Desired.Durability.IsRequested, topology, cancellationToken))
         {
             acknowledgments.Begin(primary.Key, cancellationToken);
         }
@@ -222,7 +222,9 @@ public sealed class Reconciler(
         var isShortfall = difference.Kind == DifferenceKind.Shortfall;
         var delay = difference.Kind switch
         {
-            DifferenceKind.Shortfall => Policies.ForGate(options, topology, isWithoutStore: false).Tolerance,
+            DifferenceKind.Shortfall or DifferenceKind.LostLeader => Policies
+                .ForGate(options, topology, isWithoutStore: false)
+                .Tolerance,
             DifferenceKind.StaleConnection or DifferenceKind.BlockedCopy => SecondLook,
             _ => TimeSpan.Zero,
         };
@@ -241,7 +243,13 @@ public sealed class Reconciler(
         }
 
         var concernsDurability = difference.Kind is DifferenceKind.Durability or DifferenceKind.NotAcknowledging;
-        return await IsAutomaticAsync(difference.Instance, concernsDurability, topology, cancellationToken);
+        var isRequested =
+            difference.IsAboutPlacement()
+            || (
+                concernsDurability
+                && (topology.Desired.Durability.IsRequested || topology.Primary!.HasAcknowledgerRules())
+            );
+        return await IsAutomaticAsync(difference.Instance, isRequested, topology, cancellationToken);
     }
 
     private void LookAgain()
@@ -254,7 +262,7 @@ public sealed class Reconciler(
 
     private async Task<bool> IsAutomaticAsync(
         InstanceKey key,
-        bool concernsDurability,
+        bool isRequested,
         ClusterTopology topology,
         CancellationToken cancellationToken
     )
@@ -265,7 +273,7 @@ public sealed class Reconciler(
             return false;
         }
 
-        if (concernsDurability && topology.Desired.Durability.IsRequested)
+        if (isRequested)
         {
             return true;
         }

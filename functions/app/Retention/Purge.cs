@@ -51,6 +51,7 @@ public sealed class Purge(FleetStore store, Ham4DbOptions options, TimeProvider 
             ("maintenance", () => PurgeMaintenanceAsync(cancellationToken)),
             ("keys of primaries", () => PurgePrimaryKeysAsync(clusters, cancellationToken)),
             ("rolling restarts", () => store.Restarts.PurgeAsync(clusters, limit, cancellationToken)),
+            ("jobs", () => store.Jobs.PurgeAsync(clusters, before, limit, cancellationToken)),
             ("routes", () => store.Routes.PurgeAsync(clusters, limit, cancellationToken)),
             ("decisions", () => PurgeDecisionsAsync(clusters, before, limit, cancellationToken)),
         ];

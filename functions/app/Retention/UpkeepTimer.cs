@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Jobs;
 using Ham4Db.Functions.Monitoring.Shards;
 using Ham4Db.Functions.RollingRestarts;
 using Ham4Db.Functions.Setup;
@@ -27,6 +28,7 @@ public sealed class UpkeepTimer(
             ? Task.WhenAll(
                 caretaker.RunAsync(client, context.CancellationToken),
                 restarts.ResumeOrphansAsync(client, context.CancellationToken),
+                services.GetRequiredService<JobLauncher>().ResumeOrphansAsync(client, context.CancellationToken),
                 services.GetRequiredService<SetupLauncher>().ResumeOrphansAsync(client, context.CancellationToken)
             )
             : Task.CompletedTask;

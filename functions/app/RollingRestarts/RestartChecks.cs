@@ -141,7 +141,8 @@ internal sealed class RestartChecks(
         }
     }
 
-    private async Task<ClusterView> ProbeAsync(string clusterId, CancellationToken cancellationToken)
+    /// <summary>Probes a cluster.</summary>
+    public async Task<ClusterView> ProbeAsync(string clusterId, CancellationToken cancellationToken)
     {
         var topology = await topologies.ProbeAsync(clusterId, Evidence.Patient, dead: null, cancellationToken);
         var record = await lookup.FindClusterAsync(clusterId, engine: null, cancellationToken);

@@ -7,6 +7,27 @@ namespace Ham4Db.Functions.RollingRestarts;
 /// <summary>Gives a stored rolling restart the orchestration that drives it.</summary>
 public sealed class RestartLauncher(FleetStore store, ManagerHeartbeats managers, Random random)
 {
+    /// <summary>Stores a planned restart and starts it, unless the cluster has one that is running.</summary>
+    /// <returns>The restart that is running.</returns>
+    public async Task<RollingRestart> StartAsync(
+        RollingRestart plan,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var restart = await store.Restarts.ChangeAsync(
+            plan.ClusterId,
+            now => now is { State: RestartState.Running } ? now : plan with { State = RestartState.Running },
+            cancellationToken
+        );
+        if (restart!.Uid == plan.Uid)
+        {
+            await LaunchAsync(restart, client, CancellationToken.None);
+        }
+
+        return restart;
+    }
+
     /// <summary>Starts a new orchestration. An earlier one stops at its next access to the record.</summary>
     public async Task LaunchAsync(RollingRestart restart, DurableTaskClient client, CancellationToken cancellationToken)
     {
@@ -29,25 +50,10 @@ public sealed class RestartLauncher(FleetStore store, ManagerHeartbeats managers
         var restarts = await store.Restarts.ListAsync(cancellationToken);
         foreach (var restart in restarts.Where(restart => restart.State == RestartState.Running))
         {
-            if (await IsOrphanAsync(restart, client, cancellationToken))
+            if (await managers.IsOrphanAsync(restart.Runner, restart.Manager, client, cancellationToken))
             {
                 await LaunchAsync(restart, client, cancellationToken);
             }
         }
-    }
-
-    private async Task<bool> IsOrphanAsync(
-        RollingRestart restart,
-        DurableTaskClient client,
-        CancellationToken cancellationToken
-    )
-    {
-        if (restart.Runner.Length == 0)
-        {
-            return true;
-        }
-
-        var own = await client.GetInstanceAsync(restart.Runner, cancellation: cancellationToken);
-        return own?.IsCompleted ?? (restart.Manager == managers.Name || managers.IsGone(restart.Manager));
     }
 }

@@ -10,7 +10,7 @@ internal static class RecoveryPreview
     /// <summary>The plan of a requested failover or repair, with the request's candidate.</summary>
     public static RecoveryPlan Of(ClusterView view, RecoveryRequest request) =>
         request.Kind is RecoveryKind.DeadPrimary
-            ? Fails(view, request.Primary, request.Designated, request.IsForced)
+            ? Fails(view, request.Primary, request.Designated, request.IsForced, request.Site)
             : RecoveryPlanner.PlanRepair(
                 request.Kind,
                 view.Topology,
@@ -25,7 +25,8 @@ internal static class RecoveryPreview
         ClusterView view,
         InstanceKey failed,
         InstanceKey? candidate = null,
-        bool isForced = false
+        bool isForced = false,
+        string? site = null
     )
     {
         if (!view.Topology.Members.TryGetValue(failed, out var member))
@@ -40,9 +41,17 @@ internal static class RecoveryPreview
             );
         }
         var members = view.Topology.Members.Values.Select(m => m == member ? m with { IsLastCheckValid = false } : m);
-        var topology = new ClusterTopology(view.Topology.ClusterId, members, view.Topology.Alias);
+        var topology = new ClusterTopology(view.Topology.ClusterId, members, view.Topology.Alias)
+        {
+            Desired = view.Topology.Desired,
+        };
         // Who is ignored and what may be lost do not depend on who answers.
-        var policy = view.Rules.Recovery with { IsForced = isForced, Unroutable = view.Record.Unroutable };
+        var policy = view.Rules.Recovery with
+        {
+            IsForced = isForced,
+            Site = site,
+            Unroutable = view.Record.Unroutable,
+        };
         var isInGroup = member.Snapshot.GroupName.Length > 0 && topology.ReplicasOf(failed).Count > 0;
         return isInGroup ? RecoveryPlanner.PlanDeadGroupMember(topology, failed, policy, candidate)
             : isPrimary ? RecoveryPlanner.PlanDeadPrimary(topology, failed, policy, candidate)

@@ -13,11 +13,17 @@ internal sealed record CommitSettings(bool? Waits = null, int? Count = null, Sem
     /// <summary>The server keeps its settings.</summary>
     public static CommitSettings Unchanged { get; } = new();
 
+    /// <summary>The exact synchronous_standby_names, which replaces all other settings.</summary>
+    public string? StandbyNames { get; init; }
+
     /// <summary>What a plan has decided for its candidate.</summary>
     public static CommitSettings Of(RecoveryPlan plan) =>
         plan.Commits?.Outcome == CommitOutcome.Degraded
             ? new(Waits: false)
-            : new(plan.UsesSemiSync ? true : null, plan.SemiSyncWaitCount, plan.SemiSyncSafety);
+            : new(plan.UsesSemiSync ? true : null, plan.SemiSyncWaitCount, plan.SemiSyncSafety)
+            {
+                StandbyNames = plan.StandbyNames,
+            };
 
     /// <summary>
     /// What a primary needs to accept writes again. MySQL and MariaDB lose their run-time settings at a restart, so any
@@ -40,6 +46,12 @@ internal sealed record CommitSettings(bool? Waits = null, int? Count = null, Sem
     /// <summary>Changes the server's settings.</summary>
     public async Task ApplyAsync(IInstanceSession session, CancellationToken cancellationToken)
     {
+        if (StandbyNames is { } names)
+        {
+            await session.SetStandbyNamesAsync(names, cancellationToken);
+            return;
+        }
+
         if (Safety is { } safety)
         {
             await session.SetSemiSyncSafetyAsync(safety, cancellationToken);

@@ -50,6 +50,7 @@ public sealed class FleetStore
         Tags = new(store);
         Routes = new(store);
         Restarts = new(store);
+        Jobs = new(store);
         Setups = new(store);
         PrimaryEndpoints = new(store);
         PublishedKeys = new(store);
@@ -156,6 +157,9 @@ public sealed class FleetStore
 
     /// <inheritdoc cref="RestartRepository"/>
     public RestartRepository Restarts { get; }
+
+    /// <inheritdoc cref="JobRepository"/>
+    public JobRepository Jobs { get; }
 
     /// <inheritdoc cref="SetupRepository"/>
     public SetupRepository Setups { get; }

@@ -95,6 +95,9 @@ public static class FleetTables
     /// <summary>Rolling restarts: partition <see cref="Restarts"/>, row the cluster.</summary>
     public const string Restarts = "restarts";
 
+    /// <summary>Drills and scheduled work: partition <see cref="Jobs"/>, row the job's ID.</summary>
+    public const string Jobs = "jobs";
+
     /// <summary>What stores outside were given, a <see cref="State.Publishing.PublishedKey"/> each: partition the store's name, row the key.</summary>
     public const string PublishedKeys = "publishedkeys";
 

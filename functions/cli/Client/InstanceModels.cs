@@ -29,6 +29,12 @@ internal sealed record InstanceModel
 
     public bool IsDemoted { get; init; }
 
+    public string Zone { get; init; } = "";
+
+    public string Site { get; init; } = "";
+
+    public bool IsAtStandbySite { get; init; }
+
     public string? ErrantGtidSet { get; init; }
 
     public required SnapshotModel Snapshot { get; init; }

@@ -20,12 +20,16 @@ internal static class DesiredCommand
             Description = "Set whether commits block or degrade while fewer replicas can acknowledge.",
         };
         whenTooFew.AcceptOnlyFromAmong("block", "degrade");
+        var acrossZones = new Option<string>("--across-zones")
+        {
+            Description = "Set whether only replicas outside the primary's zone acknowledge commits.",
+        }.AcceptOnlyFromAmong("on", "off");
         var adopt = new Option<bool>("--adopt") { Description = "Accept the cluster as it is now." };
         return ClientCommand.Create(
             "desired",
             "Show or change the desired state of a cluster, and list the differences from it.",
             environment,
-            [cluster, acknowledgers, whenTooFew, adopt],
+            [cluster, acknowledgers, whenTooFew, acrossZones, adopt],
             async (run, cancellationToken) =>
             {
                 var path = ApiClient.Path("v2", "clusters", run.Parsed.GetRequiredValue(cluster), "desired");
@@ -35,7 +39,23 @@ internal static class DesiredCommand
                     ["whenTooFew"] = run.Parsed.GetValue(whenTooFew),
                     ["adopt"] = run.Parsed.GetValue(adopt) ? true : null,
                 };
-                var answer = body.Any(member => member.Value is not null)
+                var hasChange = body.Any(member => member.Value is not null);
+                if (run.Parsed.GetValue(acrossZones) is { } word)
+                {
+                    await (
+                        hasChange
+                            ? throw new CliException(ExitCodes.Usage, "Use --across-zones in a command of its own.")
+                            : PlaceCommand.PostAsync(
+                                run,
+                                run.Parsed.GetRequiredValue(cluster),
+                                new { acrossZones = word == "on" },
+                                cancellationToken
+                            )
+                    );
+                    return;
+                }
+
+                var answer = hasChange
                     ? await run.Api.PostAsync(path, body.ToJsonString(), cancellationToken)
                     : await run.Api.GetAsync(path, cancellationToken);
                 await run.ShowAsync(answer, shown => DesiredView.Show(run.Screen, shown.Read<DesiredStateModel>()));

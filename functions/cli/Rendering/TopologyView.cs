@@ -149,6 +149,16 @@ internal static class TopologyView
     private static IEnumerable<string> Remarks(InstanceModel instance, DemotedModel? demoted)
     {
         var (snapshot, replication) = (instance.Snapshot, instance.Snapshot.Replication);
+        if (instance.Site.Length > 0)
+        {
+            yield return SafeText.Markup($"{(instance.IsAtStandbySite ? "standby site" : "site")} {instance.Site}");
+        }
+
+        if (instance.Zone.Length > 0)
+        {
+            yield return SafeText.Markup($"zone {instance.Zone}");
+        }
+
         if (snapshot.SemiSync.SourceEnabled && instance.Role == "primary")
         {
             yield return snapshot.SemiSync.SourceActive ? "semi-sync" : "[yellow]semi-sync inactive[/]";

@@ -37,6 +37,15 @@ internal sealed class SimServerProcess(DatabaseOptions options, Server server) :
 
     public override bool MaySignal(int pid) => pid > 0;
 
+    public override void Kill(int pid)
+    {
+        if (server.Process.Id == pid)
+        {
+            server.World.TellChange(server.Host, server, "kills the server");
+            server.Kill();
+        }
+    }
+
     public override void Suspend(int pid)
     {
         if (server.Process is { IsDead: false, IsSignaled: false } process && process.Id == pid)

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
+using Ham4Db.Core.Sites;
 using Ham4Db.Simulator.Servers;
 
 namespace Ham4Db.Simulator.Engines;
@@ -184,7 +185,12 @@ internal sealed class PostgreSqlSession(PostgreSqlEngine engine, PostgreSqlServe
     {
         var (text, connected) = await RunAsync(() => (Server.StandbyNames, ConnectedStandbys()), cancellationToken);
         var set = StandbyNames.Parse(text);
-        if (set.Count > 0 && !set.Includes(standby) && connected.Count(set.Includes) <= set.Count)
+        if (
+            set.Count > 0
+            && !set.Includes(standby)
+            && !set.Includes(ManagedStandbyNames.Marker)
+            && connected.Count(set.Includes) <= set.Count
+        )
         {
             await SetStandbyNamesAsync((set with { Names = [.. set.Names, standby] }).ToString(), cancellationToken);
         }

@@ -16,6 +16,7 @@ internal sealed class FaultRunner
     private readonly NetworkFaults _network;
     private readonly ServiceFaults _services;
     private readonly OperatorActions _operator;
+    private readonly SiteFaults _sites;
     private Server? _lastChanged;
     private Manager? _lastActive;
     private (FaultTrigger Trigger, int Left, TaskCompletionSource Reached)? _countdown;
@@ -29,6 +30,7 @@ internal sealed class FaultRunner
         _network = new NetworkFaults(site);
         _services = new ServiceFaults(site, backups);
         _operator = new OperatorActions(site);
+        _sites = new SiteFaults(site, _servers, _operator);
         World.ServerChanged += OnServerChanged;
         World.StoreWriting += () => Count(FaultTrigger.StoreWrites);
         World.WritesGranted += () => Count(FaultTrigger.MillisecondsAfterGrant);
@@ -120,7 +122,8 @@ internal sealed class FaultRunner
             < FaultKind.IsolateServer => _servers.RunAsync(blow),
             < FaultKind.KillAgent => _network.RunAsync(blow),
             < FaultKind.Switchover => _services.RunAsync(blow),
-            _ => _operator.RunAsync(blow),
+            < FaultKind.LoseZone => _operator.RunAsync(blow),
+            _ => _sites.RunAsync(blow),
         };
 
     private Server ChooseServer(Fault fault)

@@ -74,7 +74,12 @@ internal sealed class OperatorActions(Site site)
         return (manager ?? blow.Manager).CallAsync(path, body, RequestTimeout);
     }
 
-    private async Task<bool> RequestAsync(Blow blow, string what, string path, string body)
+    /// <summary>Whether the cluster has a job that has not ended, or no manager says.</summary>
+    public async Task<bool> HasOpenJobAsync(Blow blow) =>
+        await CallAsync(blow, $"{Cluster}/jobs", body: null) is not { Status: 200 } response
+        || JsonElement.Parse(response.Body).EnumerateArray().Any(job => job.Text("state") is "scheduled" or "running");
+
+    public async Task<bool> RequestAsync(Blow blow, string what, string path, string body)
     {
         blow.Tell($"an operator {what}");
         var response = await CallAsync(blow, path, body);

@@ -72,10 +72,11 @@ internal sealed class ServerFaults(Site site, Backups backups)
         server.Start();
     }
 
-    private async Task FailPowerAsync(Blow blow, string what, List<Host> hosts)
+    public async Task FailPowerAsync(Blow blow, string what, List<Host> hosts, Func<Task>? beforeReturn = null)
     {
         var servers = World.Servers.FindAll(server => hosts.Contains(server.Host));
         await blow.DuringAsync(what, () => Crash(blow.Server, Cut), () => { });
+        await (beforeReturn?.Invoke() ?? Task.CompletedTask);
         await Task.WhenAll(hosts.Select(BootAsync));
 
         void Cut()

@@ -35,7 +35,10 @@ internal sealed record Strike(FaultKind Kind, Server Server, TimeSpan BeganAt)
                 or FaultKind.RestoreStore;
 
     /// <summary>It harms a server or the network between servers, so that writes may stop.</summary>
-    public bool HitsCluster => !HitsAgent && !HitsRouter && !HitsManagerOrStore && Kind != FaultKind.Switchover;
+    public bool HitsCluster =>
+        !HitsAgent && !HitsRouter && !HitsManagerOrStore && !IsSwitchover && Kind != FaultKind.IsolateStandbySite;
+
+    public bool IsSwitchover => Kind is FaultKind.Switchover or FaultKind.SwitchSite;
 
     public bool LastedAfter(TimeSpan moment) => EndedAt is null || EndedAt > moment;
 }

@@ -14,6 +14,8 @@ internal sealed class Host(string name, string address)
     /// <summary>Added to every packet to or from it.</summary>
     public TimeSpan Distance { get; init; }
 
+    public bool IsAtSecondSite { get; set; }
+
     public bool IsOn { get; private set; } = true;
 
     /// <summary>Counts power failures, which drop the packets that it would still send again.</summary>

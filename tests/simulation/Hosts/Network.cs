@@ -12,6 +12,7 @@ internal sealed record Cut(IReadOnlyList<Host> From, IReadOnlyList<Host> To, boo
 internal sealed class Network(Scheduler scheduler)
 {
     private static readonly TimeSpan FirstRetransmission = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan BetweenSites = TimeSpan.FromMilliseconds(15);
     private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(120);
 
     public List<Cut> Cuts { get; } = [];
@@ -95,6 +96,8 @@ internal sealed class Network(Scheduler scheduler)
         }
 
         var isSlow = scheduler.Random.Next(500) == 0;
-        return (isSlow ? scheduler.Between(5, 60) : scheduler.Between(0.1, 0.6)) + from.Distance + to.Distance;
+        var distance =
+            from.Distance + to.Distance + (from.IsAtSecondSite == to.IsAtSecondSite ? default : BetweenSites);
+        return (isSlow ? scheduler.Between(5, 60) : scheduler.Between(0.1, 0.6)) + distance;
     }
 }

@@ -20,6 +20,7 @@ internal sealed class Judge : IDisposable
     private readonly OutageRule _outages;
     private readonly VerdictRule _verdicts;
     private readonly ConvergenceRule _convergence;
+    private readonly PlacementRule _placement;
 
     public Judge(Site site)
     {
@@ -30,6 +31,7 @@ internal sealed class Judge : IDisposable
         _outages = new OutageRule(Truth);
         _verdicts = new VerdictRule(Truth);
         _convergence = new ConvergenceRule(Truth, _losses);
+        _placement = new PlacementRule(Truth);
         site.Application.Acknowledged += OnAcknowledged;
         AppDomain.CurrentDomain.FirstChanceException += OnThrown;
         site.World.Scheduler.AfterStep = OnStep;
@@ -43,16 +45,39 @@ internal sealed class Judge : IDisposable
     /// <returns>False if they never do.</returns>
     public async Task<bool> SettleAsync()
     {
-        List<Verdict> verdicts = [];
-        while (verdicts.Count < Truth.Setup.Managers || !verdicts.TrueForAll(IsSettled))
+        if (!await AwaitHealthAsync(SettleLimit, () => true))
         {
-            if (Truth.Now > SettleLimit)
+            return false;
+        }
+
+        if (Truth.Setup.IsPlaced)
+        {
+            await _placement.ApplyAsync();
+            await Scheduler.UntilAsync(() => _placement.IsInPlace, SettleLimit);
+            await Scheduler.DelayAsync(Truth.Notice);
+            if (!await AwaitHealthAsync(Truth.Now + SettleLimit, () => _placement.IsInPlace))
+            {
+                return false;
+            }
+        }
+
+        Scheduler.Nature.Every(Tick, _outages.OnTick);
+        Scheduler.Nature.Every(AskInterval, () => Scheduler.Observe(_verdicts.AskAsync()));
+        return true;
+    }
+
+    private async Task<bool> AwaitHealthAsync(TimeSpan end, Func<bool> isReady)
+    {
+        List<Verdict> verdicts = [];
+        while (verdicts.Count < Truth.Setup.Managers || !verdicts.TrueForAll(IsSettled) || !isReady())
+        {
+            if (Truth.Now > end)
             {
                 var kind = verdicts.TrueForAll(_verdicts.IsProtectionRight)
                     ? ViolationKind.FalseAlert
                     : ViolationKind.WrongProtection;
                 Truth.Report(
-                    kind,
+                    isReady() ? kind : ViolationKind.WrongPlacement,
                     $"Before any fault, the verdict is {verdicts.FirstOrDefault()} It lacks: {string.Join(' ', verdicts.SelectMany(one => one.Lacks))}"
                 );
                 return false;
@@ -63,8 +88,6 @@ internal sealed class Judge : IDisposable
         }
 
         Truth.Site.ClusterId = verdicts[0].ClusterId;
-        Scheduler.Nature.Every(Tick, _outages.OnTick);
-        Scheduler.Nature.Every(AskInterval, () => Scheduler.Observe(_verdicts.AskAsync()));
         return true;
 
         bool IsSettled(Verdict verdict) =>
@@ -93,6 +116,7 @@ internal sealed class Judge : IDisposable
         _losses.Conclude(said);
         _verdicts.Conclude(said);
         _convergence.Conclude(said, Truth.Now - wholeSince);
+        _placement.Conclude(Truth.Now - wholeSince);
     }
 
     public void Dispose() => AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
@@ -100,7 +124,12 @@ internal sealed class Judge : IDisposable
     // Packets that a partition has dropped are sent again long after its end, so the round waits for them.
     private async Task<bool> IsAtRestAsync(TimeSpan wholeFor)
     {
-        if (wholeFor < Truth.Gap || !_convergence.IsRouteRight || Truth.World.Network.LateChanges > 0)
+        if (
+            wholeFor < Truth.Gap
+            || !_convergence.IsRouteRight
+            || (!_placement.IsInPlace && Truth.TakenOut.Count == 0)
+            || Truth.World.Network.LateChanges > 0
+        )
         {
             return false;
         }
@@ -125,6 +154,7 @@ internal sealed class Judge : IDisposable
         Truth.Add(commit);
         _writers.OnAcknowledged(commit);
         _losses.OnAcknowledged(commit);
+        _placement.OnAcknowledged(commit);
     }
 
     // The product catches many exceptions, so these are seen when they are thrown.

@@ -58,7 +58,12 @@ internal sealed class LossRule(Truth truth)
             truth.Report(ViolationKind.SilentLoss, $"{Describe(missing, truth.Primary)} No recovery reports a loss.");
         }
 
-        if (truth.Setup.IsProtected && _missed.Count + _destroyed.Count == 0 && said.ClaimsLoss)
+        if (
+            truth.Setup.IsProtected
+            && _missed.Count + _destroyed.Count == 0
+            && said.ClaimsLoss
+            && !truth.Happened(FaultKind.LoseSite)
+        )
         {
             truth.Report(
                 ViolationKind.FalseLoss,
@@ -100,6 +105,11 @@ internal sealed class LossRule(Truth truth)
     {
         var setup = truth.Setup;
         var isOverridden = CanFaultsDestroy || setup.StartsWritable || truth.Happened(FaultKind.ForceFailover);
+        if (truth.Happened(FaultKind.LoseSite))
+        {
+            return false;
+        }
+
         return setup.IsProtected
             || !truth.Strikes.Exists(strike => strike.HitsCluster)
             || (setup is { RequiresNoLoss: true, Waiting: Waiting.Forever } && !isOverridden);

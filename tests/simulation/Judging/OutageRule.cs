@@ -51,8 +51,13 @@ internal sealed class OutageRule(Truth truth)
 
     private void JudgeUnharmed(TimeSpan outage, List<Strike> recent)
     {
-        var isSwitchingOver = truth.Happened(FaultKind.Switchover, FaultKind.RollingRestart, FaultKind.Rebuild);
-        var own = recent.FindAll(strike => strike.Kind != FaultKind.Switchover);
+        var isSwitchingOver = truth.Happened(
+            FaultKind.Switchover,
+            FaultKind.SwitchSite,
+            FaultKind.RollingRestart,
+            FaultKind.Rebuild
+        );
+        var own = recent.FindAll(strike => !strike.IsSwitchover);
         if (isSwitchingOver)
         {
             // Only the protected setup promises the budget while Ham4Db's own parts fail.
@@ -90,7 +95,9 @@ internal sealed class OutageRule(Truth truth)
 
     private bool CouldRestoreWrites(Manager manager)
     {
-        var servers = truth.World.Servers;
+        var servers = truth.World.Servers.FindAll(server =>
+            server.Host.IsAtSecondSite == truth.Primary.Host.IsAtSecondSite
+        );
         var group = servers.FindAll(server =>
             IsUp(server) && truth.Reaches(manager, server) && !truth.TakenOut.Contains(server)
         );
@@ -103,10 +110,14 @@ internal sealed class OutageRule(Truth truth)
         }
 
         // Without the primary, any replica may hold the only other copy of a commit, and a relay log is not durable.
+        var acknowledgers = servers.FindAll(server => truth.Setup.MayAcknowledge(server.Number, truth.Primary.Number));
         return group.Contains(truth.Primary)
-            || (
-                group.Count == servers.Count - 1
-                && group.TrueForAll(server => server is WalServer || server.Process.StartedAt < truth.LastCommitAt)
+            ? acknowledgers.Exists(group.Contains)
+            : (
+                acknowledgers.TrueForAll(group.Contains)
+                && acknowledgers.TrueForAll(server =>
+                    server is WalServer || server.Process.StartedAt < truth.LastCommitAt
+                )
             );
 
         static bool IsUp(Server server) =>

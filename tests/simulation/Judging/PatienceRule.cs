@@ -37,7 +37,14 @@ internal sealed class PatienceRule(Truth truth)
 
     private void Judge(Server successor)
     {
-        var isOrdered = truth.Happened(FaultKind.Switchover, FaultKind.RollingRestart, FaultKind.ForceFailover);
+        var isOrdered = truth.Happened(
+            FaultKind.Switchover,
+            FaultKind.RollingRestart,
+            FaultKind.ForceFailover,
+            FaultKind.SwitchSite,
+            FaultKind.LoseSite,
+            FaultKind.Drill
+        );
         if (_primary is null || isOrdered || HasCrashed(_primary) || IsDocumentedLimit())
         {
             return;
@@ -57,7 +64,7 @@ internal sealed class PatienceRule(Truth truth)
         truth
             .StrikesSince(_reignedSince)
             .Any(strike =>
-                strike.Kind is FaultKind.PowerFailureEverywhere or FaultKind.PowerFailureInRack
+                strike.Kind is FaultKind.PowerFailureEverywhere or FaultKind.PowerFailureInRack or FaultKind.LoseZone
                 || (
                     strike.Server == primary
                     && strike.Kind is FaultKind.KillServer or FaultKind.RestoreServer or FaultKind.PowerFailure

@@ -15,6 +15,7 @@ internal enum ViolationKind
     NoWrites,
     MemberLeftOut,
     SilentDifference,
+    WrongPlacement,
     FalseHealth,
     FalseAlert,
     FalseLoss,
@@ -43,7 +44,8 @@ internal sealed record Violation(ViolationKind Kind, string Text)
             ViolationKind.LongOutage
             or ViolationKind.NoWrites
             or ViolationKind.MemberLeftOut
-            or ViolationKind.SilentDifference => "G7",
+            or ViolationKind.SilentDifference
+            or ViolationKind.WrongPlacement => "G7",
             ViolationKind.FalseHealth
             or ViolationKind.FalseAlert
             or ViolationKind.FalseLoss

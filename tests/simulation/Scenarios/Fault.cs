@@ -52,6 +52,13 @@ internal enum FaultKind
     RollingRestart,
     DetachReplica,
     StopReplica,
+
+    // Zones, sites and drills.
+    LoseZone,
+    IsolateStandbySite,
+    SwitchSite,
+    LoseSite,
+    Drill,
 }
 
 /// <summary>The server that a fault hits. It is looked up when the fault begins.</summary>

@@ -38,6 +38,14 @@ internal sealed record Scenario(int Seed, Setup Setup, IReadOnlyList<Fault> Faul
             return "SourceOf must begin with -1, followed by the index of an earlier server for each replica.";
         }
 
+        if (
+            (Setup.Zones.Count > 0 && Setup.Zones.Count != Setup.SourceOf.Count)
+            || Setup.StandbyServers >= Setup.SourceOf.Count
+        )
+        {
+            return "Zones needs an entry for each server, and the primary cannot be at the standby site.";
+        }
+
         if (Setup.Managers < 1 || (Setup.Engine == SimEngine.OpenGauss && !Setup.HasAgents))
         {
             return "The setup needs a manager, and openGauss needs agents.";

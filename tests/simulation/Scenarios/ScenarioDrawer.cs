@@ -3,9 +3,17 @@ namespace Ham4Db.Simulator.Scenarios;
 /// <summary>Draws a scenario from a seed. Half of the clusters are protected.</summary>
 internal sealed class ScenarioDrawer(Dice dice)
 {
+    /// <summary>The seeds from this one on draw protected clusters with zones or a standby site.</summary>
+    public const int FirstPlacedSeed = 100_000_000;
+
     public static Scenario Draw(int seed)
     {
         var dice = new Dice(seed);
+        if (seed >= FirstPlacedSeed)
+        {
+            return new ScenarioDrawer(dice).DrawPlaced(seed);
+        }
+
         var setup = new ScenarioDrawer(dice).DrawSetup();
         var storms = new StormDrawer(dice, setup);
         if (!dice.Chance(30))
@@ -17,15 +25,51 @@ internal sealed class ScenarioDrawer(Dice dice)
         return new Scenario(seed, plot.Setup, storms.Continue(plot.Faults, count: dice.Of((3, 0), (2, 1), (1, 2))));
     }
 
+    private Scenario DrawPlaced(int seed)
+    {
+        var plain = DrawProtected(dice.OneOf(SimEngine.MySql, SimEngine.MariaDb, SimEngine.PostgreSql));
+        var zones = dice.Of<string[]>((3, []), (1, ["a", "b", "c"]), (2, ["a", "b", "c", "a", "b"]));
+        var setup = plain with
+        {
+            SourceOf = [-1, .. Enumerable.Repeat(0, zones.Length > 0 ? zones.Length - 1 : 5)],
+            Zones = zones,
+            StandbyServers = zones.Length > 0 ? 0 : 3,
+            HasDistantServer = false,
+        };
+        var storms = new StormDrawer(dice, setup);
+        var kinds = Enum.GetValues<FaultKind>().Where(kind => kind >= FaultKind.LoseZone && setup.Allows(kind));
+        var first = new Fault(
+            dice.OneOf([.. kinds]),
+            dice.OneOf(FaultTarget.Primary, FaultTarget.Replica),
+            FaultTrigger.Milliseconds,
+            dice.Below(2000),
+            dice.Between(3000, 40_000)
+        )
+        {
+            Variant = dice.Below(60),
+        };
+        return new(
+            seed,
+            setup,
+            dice.Chance(35) ? storms.Draw() : storms.Continue([first], count: dice.Of((3, 0), (2, 1), (1, 2)))
+        );
+    }
+
     private Setup DrawSetup()
     {
-        var engine = dice.Of(
-            (3, SimEngine.MySql),
-            (3, SimEngine.MariaDb),
-            (3, SimEngine.PostgreSql),
-            (2, SimEngine.OpenGauss)
+        var setup = DrawProtected(
+            dice.Of((3, SimEngine.MySql), (3, SimEngine.MariaDb), (3, SimEngine.PostgreSql), (2, SimEngine.OpenGauss))
         );
-        var setup = new Setup(engine)
+        if (dice.Chance(10) && setup.Engine != SimEngine.OpenGauss)
+        {
+            setup = setup with { SourceOf = [-1, 0, 0, 1] };
+        }
+
+        return dice.Chance(50) ? setup : Weaken(setup);
+    }
+
+    private Setup DrawProtected(SimEngine engine) =>
+        new(engine)
         {
             SourceOf = dice.Of<int[]>((16, [-1, 0, 0]), (2, [-1, 0, 0, 0]), (1, [-1, 0, 0, 0, 0])),
             Managers = dice.Of((16, 1), (3, 2), (1, 3)),
@@ -42,13 +86,6 @@ internal sealed class ScenarioDrawer(Dice dice)
             ReopensPrimary = dice.Chance(40),
             RebuildsAutomatically = dice.Chance(90),
         };
-        if (dice.Chance(10) && engine != SimEngine.OpenGauss)
-        {
-            setup = setup with { SourceOf = [-1, 0, 0, 1] };
-        }
-
-        return dice.Chance(50) ? setup : Weaken(setup);
-    }
 
     private Setup Weaken(Setup setup)
     {

@@ -72,6 +72,14 @@ internal sealed record Setup(SimEngine Engine)
     /// <summary>AutoRebuildClusterFilters matches the cluster.</summary>
     public bool RebuildsAutomatically { get; init; } = true;
 
+    /// <summary>The zone of each server, if commits have to reach another zone; otherwise empty.</summary>
+    public IReadOnlyList<string> Zones { get; init; } = [];
+
+    /// <summary>How many of the last servers are at a standby site, 30 ms away.</summary>
+    public int StandbyServers { get; init; }
+
+    public bool IsPlaced => Zones.Count > 0 || StandbyServers > 0;
+
     public bool IsMySqlFamily => Engine is SimEngine.MySql or SimEngine.MariaDb;
 
     /// <summary>Decided here from the definition, not by the product.</summary>
@@ -86,6 +94,14 @@ internal sealed record Setup(SimEngine Engine)
     public TimeSpan ApplyLag => TimeSpan.FromMilliseconds(IsBusy ? 400 : 0);
 
     public TimeSpan Tolerance => TimeSpan.FromSeconds(ToleranceSeconds);
+
+    public string SiteOf(int number) => number > SourceOf.Count - StandbyServers ? "dr" : "main";
+
+    /// <summary>Whether the commits of one server may wait for another. Decided here, not by the product.</summary>
+    public bool MayAcknowledge(int replica, int primary) =>
+        replica != primary
+        && SiteOf(replica) == SiteOf(primary)
+        && (Zones.Count == 0 || Zones[replica - 1] != Zones[primary - 1]);
 
     /// <summary>Whether it has the part that the fault hits.</summary>
     public bool Allows(FaultKind kind) =>
@@ -106,6 +122,9 @@ internal sealed record Setup(SimEngine Engine)
 
             // A forced failover overrides the safeguards that the promise rests on.
             FaultKind.ForceFailover => !IsProtected,
+            FaultKind.LoseZone => Zones.Count > 0,
+            FaultKind.IsolateStandbySite or FaultKind.SwitchSite or FaultKind.LoseSite => StandbyServers > 0,
+            FaultKind.Drill => IsPlaced,
             _ => true,
         };
 
@@ -117,6 +136,8 @@ internal sealed record Setup(SimEngine Engine)
             Managers == 1 ? "1 manager" : $"{Managers} managers",
             HasAgents ? "agents" : "no agents",
             HasRouter ? "HAProxy" : "",
+            Zones.Count > 0 ? $"zones {string.Concat(Zones)}" : "",
+            StandbyServers > 0 ? $"the last {StandbyServers} at a standby site" : "",
             HasDistantServer ? $"db{SourceOf.Count} is distant" : "",
             HasPreferredServer ? $"db{SourceOf.Count} is preferred" : "",
             IsBusy ? "replicas apply 0.4 s late" : "",

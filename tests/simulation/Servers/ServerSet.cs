@@ -13,7 +13,9 @@ internal static class ServerSet
         for (var number = 1; number <= count; number++)
         {
             var isDistant = setup.HasDistantServer && number == count;
-            world.Servers.Add(Create(world, world.AddHost($"db{number}", isDistant ? Distance : default), setup));
+            var host = world.AddHost($"db{number}", isDistant ? Distance : default);
+            host.IsAtSecondSite = setup.SiteOf(number) != setup.SiteOf(1);
+            world.Servers.Add(Create(world, host, setup));
         }
 
         foreach (var (server, source) in world.Servers.Zip(setup.SourceOf))

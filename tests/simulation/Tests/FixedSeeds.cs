@@ -7,6 +7,7 @@ namespace Ham4Db.Simulator.Tests;
 public sealed class FixedSeeds
 {
     private const int Count = 500;
+    private const int PlacedCount = 40;
     private const int SearchedForRareFaults = 10_000;
 
     internal List<RoundResult> Results { get; } = new Campaign(jobs: 1).Play(Draw());
@@ -15,11 +16,14 @@ public sealed class FixedSeeds
     private static IEnumerable<Scenario> Draw()
     {
         HashSet<FaultKind> drawn = [];
-        foreach (var scenario in Enumerable.Range(1, SearchedForRareFaults).Select(ScenarioDrawer.Draw))
+        var seeds = Enumerable
+            .Range(1, SearchedForRareFaults)
+            .Concat(Enumerable.Range(ScenarioDrawer.FirstPlacedSeed, PlacedCount));
+        foreach (var scenario in seeds.Select(ScenarioDrawer.Draw))
         {
             var known = drawn.Count;
             drawn.UnionWith(scenario.Faults.Select(fault => fault.Kind));
-            if (scenario.Seed <= Count || drawn.Count > known)
+            if (scenario.Seed is <= Count or >= ScenarioDrawer.FirstPlacedSeed || drawn.Count > known)
             {
                 yield return scenario;
             }

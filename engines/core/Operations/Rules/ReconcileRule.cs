@@ -2,6 +2,7 @@ using System.Globalization;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Operations.Methods;
 using Ham4Db.Core.Reconciliation;
+using Ham4Db.Core.Sites;
 
 namespace Ham4Db.Core.Operations.Rules;
 
@@ -61,11 +62,49 @@ internal static class ReconcileRule
             case DifferenceKind.Credentials:
                 draft.Then(context, StepAction.RenewCredentials, $"Give {key} the cluster's replication account.");
                 break;
+            case DifferenceKind.WrongAcknowledgers:
+                CorrectAcknowledgers(context, draft);
+                break;
+            case DifferenceKind.WrongSource or DifferenceKind.LostLeader:
+                Move(context, draft, PlacementDifferences.FindSource(context.Topology, context.Instance)!);
+                break;
             default:
-                Moves.One(context, draft, context.Instance, context.Topology.Primary!, MoveMethods.All);
+                Move(context, draft, context.Topology.Primary!);
                 break;
         }
     }
+
+    // A replica that must not acknowledge its new source stops that before it connects there.
+    private static void Move(OperationContext context, OperationDraft draft, ClusterMember source)
+    {
+        if (context.Instance.Snapshot.SemiSync.ReplicaEnabled && context.Instance.FindReplicaSide(source) == false)
+        {
+            SemiSyncRules.AddReplica(context, draft, StepAction.Off);
+        }
+
+        Moves.One(context, draft, context.Instance, source, MoveMethods.All);
+    }
+
+    private static void CorrectAcknowledgers(OperationContext context, OperationDraft draft)
+    {
+        var server = context.Instance;
+        if (server.Key.Engine == DatabaseEngine.MySql)
+        {
+            SemiSyncRules.AddReplica(context, draft, StepAction.Off);
+            return;
+        }
+
+        var count = StandbyNames.Parse(server.Snapshot.SemiSync.SynchronousStandbyNames).Count;
+        SetStandbyNames(context, draft, ManagedStandbyNames.For(context.Topology, server, count).ToString());
+    }
+
+    private static void SetStandbyNames(OperationContext context, OperationDraft draft, string names) =>
+        draft.Then(
+            context,
+            StepAction.StandbyNames,
+            $"Set synchronous_standby_names on {context.Instance.Key} to '{names}'.",
+            names
+        );
 
     private static void SetDurability(OperationContext context, OperationDraft draft)
     {
@@ -73,8 +112,7 @@ internal static class ReconcileRule
         var (_, count, names) = DurabilityDifference.Find(context.Topology, primary, context.Policy.Replication)!;
         if (primary.Key.Engine == DatabaseEngine.PostgreSql)
         {
-            var description = $"Set synchronous_standby_names on {primary.Key} to '{names}'.";
-            draft.Then(context, StepAction.StandbyNames, description, names);
+            SetStandbyNames(context, draft, names);
             return;
         }
 

@@ -7,7 +7,8 @@ static class PolicyObjections
 {
     public static IEnumerable<PlanBlocker> Against(CandidateAssessment candidate)
     {
-        var objections = Place(candidate).Concat(CoPrimary(candidate)).Concat(Lag(candidate));
+        var place = candidate.Context.ChangesSite ? [] : Place(candidate);
+        var objections = place.Concat(CoPrimary(candidate)).Concat(Lag(candidate));
         return candidate.Context.Kind == RecoveryKind.DeadPrimary
             ? objections
                 .Concat(Position(candidate))
@@ -122,7 +123,12 @@ static class PolicyObjections
 
     static IEnumerable<PlanBlocker> Loss(CandidateAssessment candidate)
     {
-        if (candidate.Context.Policy.DataLoss != DataLossPolicy.Require || candidate.Residue == 0)
+        // An operator who promotes a standby site has seen the loss and accepted it.
+        if (
+            candidate.Context.Policy.DataLoss != DataLossPolicy.Require
+            || candidate.Residue == 0
+            || candidate.Context.ChangesSite
+        )
         {
             yield break;
         }
@@ -187,7 +193,7 @@ static class PolicyObjections
     // Every server has shown all that it has, so a refusal would only prolong the outage. The loss is reported as possible.
     static bool IsNothingLeftToWaitFor(FailoverContext context) =>
         context.IsOldProtectedAndStale
-        && context.Topology.Members.Values.All(member => member.IsLastCheckValid || member.Key == context.Old.Key)
+        && context.Topology.SiteOf(context.Old).All(member => member.IsLastCheckValid || member.Key == context.Old.Key)
         && new Acknowledgers(context).FindUntold().Count == 0;
 
     /// <summary>A planned takeover stops writes: whatever could make that long, or leave somebody behind, is found out before.</summary>
@@ -206,15 +212,18 @@ static class PolicyObjections
             );
         }
 
-        var downtimed = context.Tree.Where(m => m.Downtime is not null).Select(m => m.Key).ToHashSet();
-        foreach (var sibling in candidate.Unreachable.Where(s => !downtimed.Contains(s.Instance)))
+        var excused = context
+            .Tree.Where(m => m.Downtime is not null || context.IsBystander(m))
+            .Select(m => m.Key)
+            .ToHashSet();
+        foreach (var sibling in candidate.Unreachable.Where(s => !excused.Contains(s.Instance)))
         {
             yield return new(
                 BlockerCode.UnreachableSibling,
                 $"{sibling.Instance} cannot be reached and would not follow {candidate.Key}. Bring it back, or downtime it."
             );
         }
-        foreach (var sibling in candidate.Stranded.Where(s => !downtimed.Contains(s.Instance)))
+        foreach (var sibling in candidate.Stranded.Where(s => !excused.Contains(s.Instance)))
         {
             yield return new(
                 BlockerCode.SiblingCannotFollow,

@@ -20,6 +20,14 @@ static class CandidateEligibility
                 $"It does not replicate from {context.Old.Key}, neither directly nor through others."
             );
         }
+        if (member.FindSite() != context.Site)
+        {
+            return (
+                ExclusionCause.MustNot,
+                $"It is at the site '{member.FindSite()}', and the primary has to be at '{context.Site}'."
+            );
+        }
+
         if (context.Kind == RecoveryKind.PlannedTakeover && !context.IsDirect(member))
         {
             return (ExclusionCause.NotDirect, $"It does not replicate directly from {context.Old.Key}.");

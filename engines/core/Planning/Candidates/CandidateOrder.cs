@@ -37,6 +37,14 @@ static class CandidateOrder
             (_, worse) => $"it replicates directly from {worse.Context.Old.Key}; deeper tiers are the last resort"
         ),
         new(
+            c => c.Context.ChangesSite ? -c.Context.Topology.DescendantsOf(c.Key).Count : 0,
+            (_, _) => "it is the leader of its site"
+        ),
+        new(
+            c => c.Member.HasAcknowledgerRules() && CommitForecast.Of(c)?.Outcome == CommitOutcome.Blocked ? 1 : 0,
+            (_, _) => "enough replicas may acknowledge its commits"
+        ),
+        new(
             c => c.Incompatible.Count,
             (_, worse) => $"more replicas can follow it ({worse.Incompatible[0]} could not follow this one)"
         ),
@@ -59,6 +67,7 @@ static class CandidateOrder
             (better, worse) =>
                 $"its promotion rule is {Word(better.Member.PromotionRule)}, not {Word(worse.Member.PromotionRule)}"
         ),
+        new(c => -(long)c.Member.FindPriority(), (_, _) => "its priority is higher"),
         // By GTID it costs nothing to fetch; by Pseudo-GTID two logs have to be compared first.
         new(c => c.Donor is null ? 0 : 1, (_, _) => "it has read further in the old primary's binary log"),
         new(c => c.Distance, (better, _) => $"it is in the old primary's {Place(better.Distance)}"),

@@ -11,6 +11,7 @@ sealed class Acknowledgers
     // The instances of a cluster are probed together.
     static readonly TimeSpan ProbeRound = TimeSpan.FromSeconds(1);
 
+    readonly ClusterMember _old;
     readonly InstanceSnapshot _primary;
     readonly DesiredState _desired;
     readonly IReadOnlyList<ClusterMember> _direct;
@@ -20,6 +21,7 @@ sealed class Acknowledgers
 
     public Acknowledgers(FailoverContext context)
     {
+        _old = context.Old;
         _primary = context.Old.Snapshot;
         _desired = context.Topology.Desired;
         _isFinalKnown = context.Old.FinalGtidSet.Length > 0;
@@ -105,7 +107,7 @@ sealed class Acknowledgers
             ? StandbyNames
                 .Parse(_primary.SemiSync.SynchronousStandbyNames)
                 .Includes(member.Snapshot.SemiSync.StandbyName)
-            : member.Snapshot.SemiSync.ReplicaEnabled;
+            : member.Snapshot.SemiSync.ReplicaEnabled || member.FindReplicaSide(_old) == true;
 
     bool IsListed(ClusterMember member) => Clients.SelectMany(Identify).Any(listed => listed.Key == member.Key);
 

@@ -99,10 +99,7 @@ static class LossEstimate
         // A restart has reset a protected primary's list of replicas, and on MySQL and MariaDB its settings too.
         var hasForgotten =
             context.IsOldProtectedAndStale || (!waits && old is { HoldsProtectedTerm: true, RestartedReadOnly: true });
-        if (
-            hasForgotten
-            && context.Tree.FirstOrDefault(member => context.IsDirect(member) && !member.IsLastCheckValid) is { } absent
-        )
+        if (hasForgotten && context.LocalReplicas.FirstOrDefault(member => !member.IsLastCheckValid) is { } absent)
         {
             return $"{absent.Key}, which may hold the only copy of a commit of {old.Key}, cannot be reached";
         }
@@ -155,6 +152,14 @@ static class LossEstimate
         if (durability == DurabilityClass.Asynchronous)
         {
             return (Asynchronous(old), false);
+        }
+
+        if (context.ChangesSite && context.LocalReplicas.Any(replica => !replica.IsLastCheckValid))
+        {
+            return (
+                $"The site '{context.Site}' followed asynchronously: commits after {old.Snapshot.SeenAt:u} that had not reached it are lost too, and are counted when {old.Key} returns.",
+                false
+            );
         }
         if (WhyUncertain(context) is { } why)
         {

@@ -15,10 +15,7 @@ static class StarvedPrimary
     /// <summary>The part of the old primary's transactions that its successor must have, besides those of the replicas.</summary>
     public static GtidSet FindAcknowledged(FailoverContext context, GtidSet logged)
     {
-        if (
-            !IsStarved(context)
-            || !context.Tree.Where(context.IsDirect).All(replica => HasKeptAll(replica, context.Old))
-        )
+        if (!IsStarved(context) || !context.LocalReplicas.All(replica => HasKeptAll(replica, context.Old)))
         {
             return logged;
         }

@@ -42,7 +42,7 @@ public static class PromotionGate
         var killed = new PrimaryOutage { IsProcessDown = true };
 
         // This runs after every round of probes, and in the usual case every replica would be a witness.
-        if (topology.ReplicasOf(primary.Key).All(IsReceiving))
+        if (topology.LocalReplicasOf(primary.Key).All(IsReceiving))
         {
             return CheckLoss(primary, killed, policy);
         }
@@ -111,7 +111,7 @@ public static class PromotionGate
         GatePolicy policy
     )
     {
-        if (!topology.ReplicasOf(primary.Key).Any(Witnesses.CannotConnect))
+        if (!topology.LocalReplicasOf(primary.Key).Any(Witnesses.CannotConnect))
         {
             return NoWitness(primary.Key);
         }
@@ -174,7 +174,7 @@ public static class PromotionGate
             return null;
         }
 
-        var members = topology.Members.Values.Where(m => topology.CanonicalKey(m.Key) == m.Key).ToList();
+        var members = topology.SiteOf(primary).ToList();
         var missing = members.Where(m => !m.IsLastCheckValid).Select(m => m.Key).ToList();
         if (missing.Count * 2 < members.Count)
         {

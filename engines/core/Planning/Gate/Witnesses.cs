@@ -30,8 +30,8 @@ public sealed record Witnesses(IReadOnlyList<InstanceKey> Confirming, IReadOnlyL
         IReadOnlyList<string>? leaseWitnesses = null
     )
     {
-        var replicas = topology.ReplicasOf(primary.Key);
-        var clients = new ReportedClients(primary.Snapshot, replicas);
+        var replicas = topology.LocalReplicasOf(primary.Key);
+        var clients = new ReportedClients(primary.Snapshot, topology.ReplicasOf(primary.Key));
         bool IsExcused(ClusterMember replica) =>
             IsDowntimedByOperator(replica) && leaseWitnesses?.Contains(replica.Key.ToString()) != true;
         var counted = replicas.Where(r => CannotConnect(r) || !(IsExcused(r) || IsReportedGone(r, primary, clients)));
@@ -52,7 +52,7 @@ public sealed record Witnesses(IReadOnlyList<InstanceKey> Confirming, IReadOnlyL
     /// <param name="primary">The primary.</param>
     public static Witnesses OfRole(ClusterTopology topology, ClusterMember primary)
     {
-        var counted = topology.ReplicasOf(primary.Key).Where(r => r.IsLastCheckValid || !IsDowntimedByOperator(r));
+        var counted = topology.LocalReplicasOf(primary.Key).Where(r => r.IsLastCheckValid || !IsDowntimedByOperator(r));
         return Split(counted, r => r.IsLastCheckValid);
     }
 

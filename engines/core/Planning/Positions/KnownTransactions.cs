@@ -49,7 +49,7 @@ sealed class KnownTransactions
         foreach (
             var member in context
                 .Tree.Append(context.Old)
-                .Where(m => m.Key == context.Old.Key || !m.IsLastCheckValid)
+                .Where(m => m.Key == context.Old.Key || (!m.IsLastCheckValid && !context.IsBystander(m)))
                 .OrderBy(m => m.Snapshot.SeenAt)
         )
         {

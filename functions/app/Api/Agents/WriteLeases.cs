@@ -97,7 +97,7 @@ internal sealed class WriteLeases(
             return Withheld;
         }
 
-        var members = topology.Members.Keys.Count(key => topology.CanonicalKey(key) == key);
+        var members = topology.SiteOf(primary).Count();
         return new(
             LeaseVerdict.Granted,
             FailsOver(topology) ? [.. ReplicasOf(topology, primary, late)] : [],
@@ -143,9 +143,7 @@ internal sealed class WriteLeases(
         var counted = witnesses.Confirming.Concat(witnesses.Missing).ToHashSet();
 
         // While any replica can be promoted, the lease must count the same replicas as the gate.
-        var hasCandidate = topology.Members.Values.Any(member =>
-            topology.CanonicalKey(member.Key) != primary.Key && !member.IsRebuilding
-        );
+        var hasCandidate = topology.SiteOf(primary).Any(member => member.Key != primary.Key && !member.IsRebuilding);
         foreach (var replica in topology.ReplicasOf(primary.Key))
         {
             if (agents.Beside(replica.Key) is [var agent, ..])

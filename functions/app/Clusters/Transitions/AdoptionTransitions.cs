@@ -17,7 +17,11 @@ internal static class AdoptionTransitions
         {
             Epoch = Math.Max(state.Epoch, TermCopy.VersionOf(copy).Epoch) + 1,
             Term = copy.Term,
-            Desired = state.Desired.AfterPromotion() with { Durability = copy.Desired.Durability },
+            Desired = state.Desired.AfterPromotion() with
+            {
+                Durability = copy.Desired.Durability,
+                Placement = copy.Desired.Placement,
+            },
             TermRevision = copy.TermRevision,
             Demoted = copy.Demoted,
             Unsettled = copy.Unsettled is { } doubt

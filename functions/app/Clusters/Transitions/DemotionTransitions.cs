@@ -41,6 +41,7 @@ internal static class DemotionTransitions
                 Successor = source.Successor,
                 PromotedAt = source.PromotedAt,
                 WasProtected = source.WasProtected,
+                LostItsSite = source.LostItsSite,
             };
             return state with { Demoted = [.. state.Demoted, follower] };
         }

@@ -65,8 +65,10 @@ internal static class InstanceTransitions
     public static ClusterState Move(ClusterState state, MoveInstance move)
     {
         var (from, to) = (FleetTables.RowKey(move.From), FleetTables.RowKey(move.To));
+        var placed = state.Desired.Placement?.Servers.FirstOrDefault(server => server.Key == move.From);
         var isKnown =
-            state.Downtimes.ContainsKey(from)
+            placed is not null
+            || state.Downtimes.ContainsKey(from)
             || state.Maintenance.ContainsKey(from)
             || state.PromotionRules.ContainsKey(from)
             || state.VirtualNames.ContainsKey(from)
@@ -78,6 +80,7 @@ internal static class InstanceTransitions
         }
         return state with
         {
+            Desired = placed is null ? state.Desired : MovePlacement(state.Desired, placed, move.To),
             Downtimes = Rekey(state.Downtimes),
             Maintenance = Rekey(state.Maintenance),
             PromotionRules = Rekey(state.PromotionRules),
@@ -96,5 +99,11 @@ internal static class InstanceTransitions
             }
             return rekeyed;
         }
+    }
+
+    private static DesiredState MovePlacement(DesiredState desired, ServerPlacement placed, InstanceKey to)
+    {
+        var rest = desired.Placement! with { Servers = [.. desired.Placement.Servers.Except([placed])] };
+        return desired with { Revision = desired.Revision + 1, Placement = rest.With(placed with { Key = to }) };
     }
 }

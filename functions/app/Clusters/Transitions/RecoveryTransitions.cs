@@ -128,6 +128,7 @@ internal static class RecoveryTransitions
                 At = now,
                 Clock = clock,
                 WasProtected = state.Term is { IsProtected: true } && plan.Loss.Verdict == LossVerdict.None,
+                LostItsSite = plan is { Kind: RecoveryKind.DeadPrimary, Site: not null },
                 Successor = plan.Candidate,
                 PromotedAt = plan.Steps.FirstOrDefault(s => s.Kind == PlanStepKind.WaitForApply)?.GtidSet ?? "",
             };

@@ -166,7 +166,10 @@ public sealed class RecoveryTrigger(
             Primary = finding.Instance,
             Process = FailedProcess.Of(topology, finding.Instance),
             Replicas = [.. topology.ReplicasOf(finding.Instance).Select(r => r.Key)],
-            Witnesses = [.. topology.ReplicasOf(finding.Instance).Where(Witnesses.CannotConnect).Select(r => r.Key)],
+            Witnesses =
+            [
+                .. topology.LocalReplicasOf(finding.Instance).Where(Witnesses.CannotConnect).Select(r => r.Key),
+            ],
             SeenBy = process.Id,
             FollowsRestart = topology.Members[finding.Instance].RestartedReadOnly,
             Outage = cluster.Instances.TryGetValue(finding.Instance, out var failed) ? outages.Describe(failed) : null,
@@ -222,7 +225,7 @@ public sealed class RecoveryTrigger(
         RebuildRules.IsPausedForCopy(topology.Members[primary])
         && topology.Desired.Durability is { Acknowledgers: > 0, WhenTooFew: ShortfallPolicy.Block }
         && !topology
-            .ReplicasOf(primary)
+            .LocalReplicasOf(primary)
             .Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true });
 
     private async Task RefuseAsync(

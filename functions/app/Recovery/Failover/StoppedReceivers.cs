@@ -34,19 +34,27 @@ internal sealed class StoppedReceivers
 
     /// <summary>The replicas that were not stopped and are connected to their source according to fresh probes.</summary>
     public IEnumerable<InstanceKey> FindConnected(ClusterTopology topology) =>
-        _failed.Where(key =>
-            topology.Members.GetValueOrDefault(key)
-                is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }
-        );
+        FindFailed(topology)
+            .Where(key =>
+                topology.Members.GetValueOrDefault(key)
+                    is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }
+            );
 
     /// <summary>Why an unfenced primary may still have its commits acknowledged; null if fresh probes rule that out.</summary>
     public string? FindDoubt(ClusterTopology topology, InstanceKey old)
     {
-        var running = _failed.Where(key => !IsStopped(topology.Members.GetValueOrDefault(key))).Order().ToList();
+        var running = FindFailed(topology)
+            .Where(key => !IsStopped(topology.Members.GetValueOrDefault(key)))
+            .Order()
+            .ToList();
         return running.Count == 0
             ? null
             : $"{old} is not fenced, and {string.Join(", ", running)} did not stop receiving from it: acknowledged transactions may be lost.";
     }
+
+    // A standby site acknowledges nothing, so a receiver there may keep running.
+    private IEnumerable<InstanceKey> FindFailed(ClusterTopology topology) =>
+        _failed.Where(key => !topology.Members.TryGetValue(key, out var member) || !topology.IsAtStandbySite(member));
 
     private static bool IsStopped(ClusterMember? replica) =>
         replica is { IsLastCheckValid: true, Snapshot.Replication.Receiver: ReplicationThreadState.Stopped };

@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
@@ -57,22 +58,24 @@ public sealed class PrimaryLock(
 
         // A binary log server has no locks.
         var servers = members.Where(m => !m.Snapshot.IsBinlogServer).OrderBy(m => m.Key).ToList();
-        var locks = servers
+        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
+
+        // A standby site has no vote, unless an operator is making it the active one.
+        var active = state.Term is { } term ? state.FindSite(term.Key) : null;
+        var voters = servers.FindAll(m =>
+            active is null || state.FindSite(m.Key) == active || state.FindSite(m.Key) == state.Work?.Request?.Site
+        );
+        var locks = voters
             .Where(m => m.IsLastCheckValid)
             .Select(m => new InstanceLock(m.Key, doubtful.Contains(m.Key), ticket, engines));
-        var saving = SaveTermAsync(ticket, servers.ConvertAll(m => m.Key), cancellationToken);
+        var saving = SaveTermAsync(ticket, state, servers.ConvertAll(m => m.Key));
         background.Track(saving);
-        return new ClusterLocks([.. locks], servers.Count, saving);
+        return new ClusterLocks([.. locks], voters.Count, saving);
     }
 
     // Agents also know of a newer recovery that this manager's store has missed.
-    private async Task<bool> SaveTermAsync(
-        FencingToken ticket,
-        List<InstanceKey> servers,
-        CancellationToken cancellationToken
-    )
+    private async Task<bool> SaveTermAsync(FencingToken ticket, ClusterState state, List<InstanceKey> servers)
     {
-        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
         if (state.Term is not { IsProtected: true })
         {
             return true;

@@ -77,7 +77,7 @@ public sealed class SelfFencingWait(
             needsReplicas
             && areReceiversStopped
             && staysStopped
-            && topology.ReplicasOf(key).All(replica => replica.IsLastCheckValid);
+            && topology.LocalReplicasOf(key).All(replica => replica.IsLastCheckValid);
         if (wait > TimeSpan.Zero && (!isStarved || options.PromoteUnreachedAfterSeconds > 0))
         {
             var hasReturned = false;

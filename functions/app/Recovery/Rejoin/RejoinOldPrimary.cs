@@ -480,7 +480,8 @@ public sealed class RejoinOldPrimary(
         // The replica side first: should the process die in between, the source side still tells that this was semi-synchronous.
         var isWanted = topology.Desired.Durability.Acknowledgers > 0 || theirs.SemiSync.SourceEnabled;
         await old.SetSemiSyncReplicaAsync(
-            enabled: isWanted || mine.SemiSync.SourceEnabled || mine.SemiSync.ReplicaEnabled,
+            enabled: topology.FindReplicaSide(old.Key, theirs.Key)
+                ?? (isWanted || mine.SemiSync.SourceEnabled || mine.SemiSync.ReplicaEnabled),
             cancellationToken
         );
         // The source side belongs to the primary alone: on a replica the applier would wait for replicas of its own.

@@ -60,7 +60,7 @@ public sealed class RejoinReplica(
     private async Task<InstanceKey?> FindDivergedWithAsync(RejoinRequest request, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(request.Ticket.ClusterId, cancellationToken);
-        if (state.Epoch != request.Ticket.Epoch || !state.Demoted.Any(demoted => demoted.WasProtected))
+        if (state.Epoch != request.Ticket.Epoch || !state.Demoted.Any(demoted => demoted.IsRebuiltAutomatically()))
         {
             return null;
         }
@@ -68,7 +68,8 @@ public sealed class RejoinReplica(
         var topology = await reader.ProbeAsync(request.Ticket.ClusterId, Timeout, dead: null, cancellationToken);
         var source = topology.SourceOf(request.Key)?.Key;
         if (
-            state.Demoted.FirstOrDefault(demoted => demoted.WasProtected && demoted.Key == source) is not { } former
+            state.Demoted.FirstOrDefault(demoted => demoted.IsRebuiltAutomatically() && demoted.Key == source)
+                is not { } former
             || topology.Members[request.Key] is not { IsLastCheckValid: true, ErrantGtidSet: "" } replica
             || topology.Members.GetValueOrDefault(request.Primary) is not { IsLastCheckValid: true } primary
         )
@@ -133,7 +134,15 @@ public sealed class RejoinReplica(
             await replica.ChangeAsync(
                 RecoveryTimeline.RejoinReplica,
                 $"{key} was unreachable when {primary} was promoted: point it there.",
-                session => MoveAsync(ticket, session, status, primary, cancellationToken),
+                async session =>
+                {
+                    if (topology.FindReplicaSide(key, primary) is { } acknowledges)
+                    {
+                        await session.SetSemiSyncReplicaAsync(acknowledges, cancellationToken);
+                    }
+
+                    await MoveAsync(ticket, session, status, primary, cancellationToken);
+                },
                 cancellationToken
             );
             return "";

@@ -22,14 +22,7 @@ public sealed class PrepareTakeover(
     {
         var cancellationToken = context.CancellationToken;
         var topology = await reader.ProbeAsync(input.Ticket.ClusterId, Evidence.Patient, dead: null, cancellationToken);
-        var request = input.Request;
-        var plan = await preflight.PlanAsync(
-            topology,
-            request.Designated,
-            request.ChooseSuccessor,
-            request.BudgetMilliseconds,
-            cancellationToken
-        );
+        var plan = await preflight.PlanAsync(topology, SwitchoverChoice.Of(input.Request), cancellationToken);
         var serverId = topology.Members.TryGetValue(plan.OldPrimary, out var old)
             ? DirectoryEntry.IdentityOf(old.Snapshot)
             : "";

@@ -29,7 +29,8 @@ internal sealed class SwitchoverArchive(EngineRegistry engines, TimeProvider tim
         }
 
         await switchover.Candidate.EnsureInChargeAsync(cancellationToken);
-        var standbys = switchover.Claim.Living.Where(key => key != old.Key || switchover.ShutsDown);
+        var moved = switchover.Plan.Steps.Where(step => step.Kind == PlanStepKind.Repoint).Select(step => step.Target);
+        var standbys = switchover.Claim.Living.Union(moved).Where(key => key != old.Key || switchover.ShutsDown);
         await Task.WhenAll(standbys.Select(BypassAsync));
 
         async Task BypassAsync(InstanceKey key)

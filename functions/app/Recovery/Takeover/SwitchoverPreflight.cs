@@ -24,16 +24,9 @@ public sealed class SwitchoverPreflight(
     private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(1);
 
     /// <summary>The plan, with a blocker for each check that failed.</summary>
-    /// <param name="topology">The cluster.</param>
-    /// <param name="designated">The new primary; null leaves the choice to the planner.</param>
-    /// <param name="choose">Whether the planner may choose among several replicas.</param>
-    /// <param name="budgetMilliseconds">The budget of this call; null for the cluster's.</param>
-    /// <param name="cancellationToken">Gives up.</param>
     public async Task<RecoveryPlan> PlanAsync(
         ClusterTopology topology,
-        InstanceKey? designated,
-        bool choose,
-        int? budgetMilliseconds,
+        SwitchoverChoice choice,
         CancellationToken cancellationToken
     )
     {
@@ -41,15 +34,16 @@ public sealed class SwitchoverPreflight(
         var policy = Policies.ForRecovery(options, topology) with
         {
             OldPrimaryStaysPrimary = staysPrimary,
+            Site = choice.Site,
             Unroutable = await RouterFindings.FindUnroutableAsync(store, options, topology, cancellationToken),
         };
-        var plan = RecoveryPlanner.PlanTakeover(topology, policy, designated, choose);
+        var plan = RecoveryPlanner.PlanTakeover(topology, policy, choice.Designated, choice.MayChoose);
         if (!plan.IsExecutable)
         {
             return plan;
         }
 
-        var terms = new SwitchoverTerms(budgetMilliseconds ?? Policies.SwitchoverBudgetOf(options, topology))
+        var terms = new SwitchoverTerms(choice.BudgetMilliseconds ?? Policies.SwitchoverBudgetOf(options, topology))
         {
             ShutsDown = shutsDown,
             UsesArchive = topology.Members.Values.Any(member => member.Snapshot.Replication is { UsesArchive: true }),

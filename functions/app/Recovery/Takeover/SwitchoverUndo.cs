@@ -276,6 +276,7 @@ public sealed class SwitchoverUndo(
                         s with
                         {
                             Source = old,
+                            Acknowledges = s.AcknowledgesOldPrimary,
                             Description = $"The switchover failed: point {s.Target} at {old} again.",
                         }
                     ),

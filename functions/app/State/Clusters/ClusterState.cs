@@ -100,6 +100,9 @@ public sealed record ClusterState : StoredRecord
             ? Unsettled
             : null;
 
+    /// <summary>The site of a server.</summary>
+    public string FindSite(InstanceKey key) => Desired.Placement?.Of(key).Site ?? Placement.FirstSite;
+
     /// <summary>Whether a running rebuild gets its copy from a server.</summary>
     public bool IsDonor(InstanceKey key) =>
         Rebuilds.Any(rebuild => rebuild.Phase < RebuildPhase.Cleanup && rebuild.Request.Donor == key);

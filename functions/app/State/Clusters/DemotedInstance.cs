@@ -106,6 +106,12 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>It lost its role in a protected cluster, without loss: what only it has was never acknowledged.</summary>
     public bool WasProtected { get; init; }
 
+    /// <summary>An operator promoted a standby site in place of its own, and accepted the loss of what only it has.</summary>
+    public bool LostItsSite { get; init; }
+
+    /// <summary>Whether its own transactions are exported and its data is replaced without a further decision.</summary>
+    public bool IsRebuiltAutomatically() => WasProtected || LostItsSite;
+
     /// <summary>A rebuild was started. Outside a protected cluster, no automatic one follows.</summary>
     public bool WasRebuildTried { get; init; }
 

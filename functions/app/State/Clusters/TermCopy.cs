@@ -16,6 +16,7 @@ public static class TermCopy
             Desired = new()
             {
                 Durability = DurabilityOf(state),
+                Placement = state.Desired.Placement,
                 Members = [.. MembersOf(state).Select(key => new DesiredMember { Key = key })],
             },
             TermRevision = state.TermRevision,
@@ -55,6 +56,7 @@ public static class TermCopy
             before.Term == after.Term
             && FindChange(before) == FindChange(after)
             && DurabilityOf(before) == DurabilityOf(after)
+            && before.Desired.Placement == after.Desired.Placement
             && MembersOf(before).SequenceEqual(MembersOf(after))
             && before
                 .Demoted.Select(demoted => demoted.Key)

@@ -110,4 +110,7 @@ public sealed record RecoveryRequest : StoredRecord
 
     /// <summary>The operator asked for a recovery without hooks, as <c>recover-lite</c> does.</summary>
     public bool SkipsHooks { get; init; }
+
+    /// <summary>The standby site to which an operator moves the primary; null keeps it at its own.</summary>
+    public string? Site { get; init; }
 }

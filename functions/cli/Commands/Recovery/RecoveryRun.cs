@@ -17,7 +17,7 @@ internal static class RecoveryRun
         CancellationToken cancellationToken
     )
     {
-        var noun = verb == "takeover" ? "switchover" : "recovery";
+        var noun = verb is "takeover" or "switch-site" ? "switchover" : "recovery";
         var answer = await run.PostAsync(
             ApiClient.Path("v2", "clusters", cluster, verb) + (isDryRun ? "?dryRun=true" : ""),
             JsonSerializer.Serialize(body),

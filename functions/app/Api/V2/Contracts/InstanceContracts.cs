@@ -41,6 +41,15 @@ internal sealed record InstanceView(
     /// <summary>A failover took its role away, and it cannot rejoin because of transactions that only it has.</summary>
     public bool IsInvalidated => IsDemoted && !string.IsNullOrEmpty(ErrantGtidSet);
 
+    /// <summary>Its zone; empty if that is unknown.</summary>
+    public string Zone { get; init; } = "";
+
+    /// <summary>Its site; empty if all servers of its cluster are at one site.</summary>
+    public string Site { get; init; } = "";
+
+    /// <summary>The primary is at another site.</summary>
+    public bool IsAtStandbySite { get; init; }
+
     public static InstanceView Of(KnownInstance instance)
     {
         var (member, topology) = (instance.Member, instance.Cluster.Topology);
@@ -61,7 +70,13 @@ internal sealed record InstanceView(
             member.IsDemoted,
             member.ErrantGtidSet,
             member.Snapshot
-        );
+        )
+        {
+            Zone = member.FindZone(),
+            Site =
+                member.Placement is null || topology.Members.Values.All(member.SharesSiteWith) ? "" : member.FindSite(),
+            IsAtStandbySite = topology.IsAtStandbySite(member),
+        };
     }
 }
 

@@ -4,6 +4,7 @@ using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Jobs;
 using Ham4Db.Functions.ProcessHooks;
 using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.ReadModel;
@@ -77,6 +78,13 @@ internal sealed class CheckEndpoints(
 
         var setups = await inspection.InspectAsync(topology, cancellationToken);
         var protection = StoredProtection.Of(view, global, topology, setups);
+        lines.AddRange(
+            LastDrill.Check(
+                await store.Jobs.ListAsync(record.ClusterId, cancellationToken),
+                record.ClusterId,
+                protection.IsProtected
+            )
+        );
         return TypedResults.Json(
             new CheckView(record.ClusterId, view.Record.Alias, lines.Max(line => line.Status), lines, protection),
             V2Json.Options

@@ -256,7 +256,11 @@ internal sealed class ClusterEndpoints(
         InstanceKey? designated = takeover == Choose ? null : Parse(takeover!, view);
         RecoveryPreview.EnsureMember(view, designated);
         var budget = SwitchoverBudget.Parse(budgetMilliseconds);
-        var plan = await preflight.PlanAsync(view.Topology, designated, choose: true, budget, cancellationToken);
+        var plan = await preflight.PlanAsync(
+            view.Topology,
+            new(designated, MayChoose: true, budget),
+            cancellationToken
+        );
         return TypedResults.Json(plan, V2Json.Options);
     }
 

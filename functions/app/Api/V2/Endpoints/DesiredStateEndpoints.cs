@@ -17,15 +17,12 @@ namespace Ham4Db.Functions.Api.V2.Endpoints;
 /// <summary>Shows and changes the desired state of a cluster.</summary>
 internal sealed class DesiredStateEndpoints(
     FleetLookup lookup,
-    FleetStore store,
+    DesiredChanges changes,
     TopologyReader reader,
     Audit audit,
     Ham4DbOptions options
 ) : IEndpointGroup
 {
-    // The monitor stores what it learns at any time, so a change may have to be made again on top of that.
-    private const int Attempts = 3;
-
     public void Map(RouteGroupBuilder group)
     {
         group
@@ -56,36 +53,14 @@ internal sealed class DesiredStateEndpoints(
         var example = "{\"acknowledgers\":1,\"whenTooFew\":\"degrade\"}";
         var body = await V2Body.ReadAsync<DesiredStateBody>(context.Request, example, none: null, cancellationToken);
         var caller = context.Caller();
-        for (var attempt = 1; attempt <= Attempts; attempt++)
-        {
-            var state = await store.States.GetAsync(clusterId, cancellationToken);
-            var members = await store.Members.ListAsync(clusterId, cancellationToken);
-            var desired = Change(reader.Compose(clusterId, members, state), body);
-            var isSet = await CallClusterEntity.CallAsync<bool>(
-                store,
-                caller.Client,
-                clusterId,
-                ClusterOperations.SetDesiredState,
-                new SetDesiredState(desired, state.Epoch),
-                cancellationToken
-            );
-            if (isSet)
-            {
-                await audit.WriteAsync(
-                    "desired-state",
-                    clusterId,
-                    desired.Primary,
-                    caller,
-                    Describe(desired.Durability)
-                );
-                return await ShowAsync(clusterId, cancellationToken);
-            }
-        }
-
-        throw new OperationException(
-            OperationError.Conflict,
-            "The desired state was not changed, because a recovery or an operation is running. Try again."
+        var desired = await changes.ApplyAsync(
+            clusterId,
+            topology => Change(topology, body),
+            caller,
+            cancellationToken
         );
+        await audit.WriteAsync("desired-state", clusterId, desired.Primary, caller, Describe(desired.Durability));
+        return await ShowAsync(clusterId, cancellationToken);
     }
 
     private DesiredState Change(ClusterTopology topology, DesiredStateBody body)
@@ -109,11 +84,11 @@ internal sealed class DesiredStateEndpoints(
             throw OperationException.Refused("The cluster has no reachable primary.");
         }
 
-        var replicas = topology.ReplicasOf(primary.Key).Count;
+        var replicas = topology.ReplicasOf(primary.Key).Count(replica => replica.MayAcknowledge(primary));
         if (body.Acknowledgers < 0 || body.Acknowledgers > replicas)
         {
             throw OperationException.Invalid(
-                $"acknowledgers must be from 0 to {replicas}, the number of direct replicas."
+                $"acknowledgers must be from 0 to {replicas}, the number of direct replicas that may acknowledge."
             );
         }
 

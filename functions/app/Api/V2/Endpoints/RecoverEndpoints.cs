@@ -16,6 +16,7 @@ namespace Ham4Db.Functions.Api.V2.Endpoints;
 /// <summary>Recoveries that a person asks for.</summary>
 internal sealed class RecoverEndpoints(
     Recoveries recoveries,
+    SiteChanges sites,
     OperationAnswers answers,
     FleetReader reader,
     FleetLookup lookup,
@@ -45,6 +46,55 @@ internal sealed class RecoverEndpoints(
                 "Forces a failover; the primary may still be running and is fenced first.",
                 EndpointDoc.Starting<RecoveryPlan>(typeof(ForceFailoverBody), isOptional: true)
             );
+        group
+            .MapPost("/clusters/{id}/switch-site", SwitchSiteAsync)
+            .Named(
+                "SwitchSite",
+                "Moves the primary to a standby site without loss. The old site becomes a standby site.",
+                EndpointDoc.Starting<RecoveryPlan>(typeof(SiteBody))
+            );
+        group
+            .MapPost("/clusters/{id}/promote-site", PromoteSiteAsync)
+            .Named(
+                "PromoteSite",
+                "Promotes a standby site after the loss of the active one. A dry run states what is lost.",
+                EndpointDoc.Starting<RecoveryPlan>(typeof(SiteBody))
+            );
+    }
+
+    public async Task<IResult> SwitchSiteAsync(string id, HttpContext context, CancellationToken cancellationToken)
+    {
+        var body = await V2Body.ReadAsync<SiteBody>(context.Request, SiteBody.Example, none: null, cancellationToken);
+        var cluster = await ClusterAsync(id, context, cancellationToken);
+        var budget = SwitchoverBudget.Parse($"{body.BudgetMilliseconds}");
+        return await StartAsync(
+            cluster,
+            (view, wanted) =>
+                preflight.PlanAsync(view.Topology, SwitchoverChoice.Of(wanted.Recovery!), cancellationToken),
+            sites.SwitchAsync(cluster, body.Site, budget, context.Caller(), cancellationToken),
+            context,
+            cancellationToken
+        );
+    }
+
+    public async Task<IResult> PromoteSiteAsync(string id, HttpContext context, CancellationToken cancellationToken)
+    {
+        var body = await V2Body.ReadAsync<SiteBody>(context.Request, SiteBody.Example, none: null, cancellationToken);
+        var cluster = await ClusterAsync(id, context, cancellationToken);
+        if (!body.Confirm && !DryRun.IsAsked(context.Request))
+        {
+            throw OperationException.Refused(
+                "The promotion of a site loses commits. Read its plan with a dry run, then confirm it."
+            );
+        }
+
+        return await StartAsync(
+            cluster,
+            PreviewAsync,
+            sites.PromoteAsync(cluster, body.Site, context.Caller(), cancellationToken),
+            context,
+            cancellationToken
+        );
     }
 
     public async Task<IResult> RecoverAsync(string id, HttpContext context, CancellationToken cancellationToken)
@@ -86,7 +136,8 @@ internal sealed class RecoverEndpoints(
         var budget = SwitchoverBudget.Parse($"{body.BudgetMilliseconds}");
         return await StartAsync(
             cluster,
-            (view, _) => preflight.PlanAsync(view.Topology, to, body.Auto, budget, cancellationToken),
+            (view, wanted) =>
+                preflight.PlanAsync(view.Topology, SwitchoverChoice.Of(wanted.Recovery!), cancellationToken),
             recoveries.TakeOverAsync(cluster, to, body.Auto, budget, context.Caller(), cancellationToken),
             context,
             cancellationToken

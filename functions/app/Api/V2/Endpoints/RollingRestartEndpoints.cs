@@ -73,12 +73,8 @@ internal sealed class RollingRestartEndpoints(
             return Show(plan);
         }
 
-        var restart = await store.Restarts.ChangeAsync(
-            cluster.ClusterId,
-            now => now is { State: RestartState.Running } ? now : plan with { State = RestartState.Running },
-            cancellationToken
-        );
-        if (restart!.Uid == plan.Uid)
+        var restart = await launcher.StartAsync(plan, caller.Client, cancellationToken);
+        if (restart.Uid == plan.Uid)
         {
             await audit.WriteAsync(
                 RestartDriver.AuditKind,
@@ -87,7 +83,6 @@ internal sealed class RollingRestartEndpoints(
                 caller,
                 "A rolling restart was requested."
             );
-            await launcher.LaunchAsync(restart, caller.Client, CancellationToken.None);
         }
 
         return Show(restart);

@@ -1,0 +1,38 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Sites;
+
+/// <summary>Chooses the member of a standby site that follows the primary, and that the others there follow. Pure.</summary>
+public static class StandbyLeader
+{
+    /// <summary>The leader of a member's site; null if no server there can be one.</summary>
+    public static ClusterMember? Of(ClusterTopology topology, ClusterMember member) =>
+        topology
+            .SiteOf(member)
+            .Where(server =>
+                server is { IsDemoted: false, IsRebuilding: false, Snapshot.Replication.IsDetached: false }
+            )
+            .Where(server => !IsLost(topology, server))
+            .OrderByDescending(server => FollowsAnotherSite(topology, server))
+            // The leader keeps its role, because a change of leader interrupts the replication of the whole site.
+            .ThenByDescending(server => topology.DescendantsOf(server.Key).Count)
+            .ThenBy(server => server.Snapshot.Replication!.DelaySeconds > 0 || !server.Snapshot.LogReplicaUpdates)
+            .ThenBy(server => server.PromotionRule)
+            .ThenByDescending(server => server.FindPriority())
+            .ThenBy(server => server.Key)
+            .FirstOrDefault();
+
+    /// <summary>Whether neither the manager nor a replica reaches a server, and no operator expects that.</summary>
+    public static bool IsLost(ClusterTopology topology, ClusterMember server)
+    {
+        var replicas = topology.ReplicasOf(server.Key);
+        var isHeard =
+            server.IsLastCheckValid
+            || replicas.Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true });
+        return !isHeard && !(MemberHealth.IsExcused(server) && replicas.Count > 0);
+    }
+
+    private static bool FollowsAnotherSite(ClusterTopology topology, ClusterMember server) =>
+        topology.SourceOf(server.Key) is { } source && !source.SharesSiteWith(server);
+}

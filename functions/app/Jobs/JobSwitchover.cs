@@ -1,0 +1,44 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Services;
+using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Jobs;
+
+/// <summary>Runs the one switchover of a job. It has the job's ID, so a repeated step starts no second one.</summary>
+internal sealed class JobSwitchover(
+    FleetLookup lookup,
+    Recoveries recoveries,
+    OperationRunner operations,
+    FleetStore store
+)
+{
+    /// <returns>The new primary.</returns>
+    public async Task<InstanceKey> RunAsync(
+        Job job,
+        InstanceKey? to,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
+    {
+        var accepted = await store.Accepted.FindAsync(job.Uid, cancellationToken);
+        if (accepted is null)
+        {
+            var cluster = await lookup.FindClusterAsync(job.ClusterId, engine: null, cancellationToken);
+            accepted = await recoveries.TakeOverAsync(
+                cluster,
+                to,
+                isAutomatic: true,
+                budgetMilliseconds: null,
+                caller,
+                cancellationToken
+            );
+        }
+
+        await recoveries.StartAsync(accepted, job.Uid, caller, cancellationToken);
+        var result = await operations.WaitAsync(job.Uid, limit: null, caller.Client, cancellationToken);
+        return result?.Recovery?.Successor
+            ?? throw OperationException.Refused($"The switchover failed. {string.Join(' ', result?.Errors ?? [])}");
+    }
+}

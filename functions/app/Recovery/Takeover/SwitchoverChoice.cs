@@ -1,0 +1,21 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Functions.State.Recovery;
+
+namespace Ham4Db.Functions.Recovery.Takeover;
+
+/// <summary>What an operator has asked of a switchover.</summary>
+/// <param name="Designated">The successor; null for none in particular.</param>
+/// <param name="MayChoose">Without a designated successor, the best of several replicas is chosen.</param>
+/// <param name="BudgetMilliseconds">How long writes may stop; null for the cluster's budget.</param>
+/// <param name="Site">The standby site to which the primary moves; null keeps it at its own.</param>
+public sealed record SwitchoverChoice(
+    InstanceKey? Designated,
+    bool MayChoose,
+    int? BudgetMilliseconds,
+    string? Site = null
+)
+{
+    /// <summary>The choice of a stored request.</summary>
+    public static SwitchoverChoice Of(RecoveryRequest request) =>
+        new(request.Designated, request.ChooseSuccessor, request.BudgetMilliseconds, request.Site);
+}

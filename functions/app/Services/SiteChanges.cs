@@ -1,0 +1,68 @@
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Sites;
+using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Operations;
+
+namespace Ham4Db.Functions.Services;
+
+/// <summary>Moves a cluster's primary to a standby site, with an ordinary switchover or forced failover.</summary>
+internal sealed class SiteChanges(Recoveries recoveries, TopologyReader topologies, EngineRegistry engines)
+{
+    /// <returns>The switchover to request.</returns>
+    public async Task<AcceptedOperation> SwitchAsync(
+        ClusterRecord cluster,
+        string? site,
+        int? budgetMilliseconds,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
+    {
+        EnsureStandby(await topologies.ReadAsync(cluster.ClusterId, cancellationToken), site);
+        var wanted = await recoveries.TakeOverAsync(
+            cluster,
+            designated: null,
+            isAutomatic: true,
+            budgetMilliseconds,
+            caller,
+            cancellationToken
+        );
+        return wanted with { Recovery = wanted.Recovery! with { Site = site } };
+    }
+
+    /// <returns>The failover to request.</returns>
+    public async Task<AcceptedOperation> PromoteAsync(
+        ClusterRecord cluster,
+        string? site,
+        Caller caller,
+        CancellationToken cancellationToken
+    )
+    {
+        EnsureStandby(await topologies.ReadAsync(cluster.ClusterId, cancellationToken), site);
+        var wanted = await recoveries.ForceAsync(cluster, designated: null, caller, cancellationToken);
+        var primary = wanted.Recovery!.Primary;
+        var ping = await engines.For(primary).PingAsync(primary, Evidence.Patient, cancellationToken);
+        return ping.IsAlive
+            ? throw OperationException.Refused(
+                $"The primary {primary} responds, so nothing has to be lost. Run 'ham4db site switch {site} {cluster.ClusterId}'."
+            )
+            : wanted with
+            {
+                Recovery = wanted.Recovery with { Site = site },
+            };
+    }
+
+    private static void EnsureStandby(ClusterTopology topology, string? name)
+    {
+        var sites = SiteStatus.ListOf(topology);
+        var site = sites.FirstOrDefault(site => site.Name == name)
+            ?? throw OperationException.NotFound(
+                $"The cluster has no site '{name}'. Its sites are: {string.Join(", ", sites.Select(site => site.Name))}."
+            );
+        if (site.IsActive)
+        {
+            throw OperationException.Refused($"The primary is at the site '{name}' already.");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using System.CommandLine;
+using System.Text.Json;
+using Ham4Db.Cli.Client;
+using Ham4Db.Cli.Rendering;
+
+namespace Ham4Db.Cli.Commands;
+
+/// <summary><c>drill</c>: rehearses a real failover.</summary>
+internal static class DrillCommand
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    public static Command Create(CliEnvironment environment)
+    {
+        var cluster = ClusterArgument.Create("The cluster.");
+        var fault = new Option<string>("--fault")
+        {
+            Description = "Kill the primary, or suspend it so that it responds to nobody.",
+            DefaultValueFactory = _ => "kill",
+        }.AcceptOnlyFromAmong("kill", "isolate");
+        var switchBack = new Option<bool>("--switch-back")
+        {
+            Description = "End with a switchover to the old primary.",
+        };
+        var at = StartTimeOption.Create(isRequired: false);
+        var confirm = new Option<bool>("--confirm")
+        {
+            Description = "Accept the outage. Without it, the cluster is only checked.",
+        };
+        return ClientCommand.Create(
+            "drill",
+            "Rehearse a real failover of a protected cluster, and report the outage and the loss.",
+            environment,
+            [cluster, fault, switchBack, at, confirm],
+            async (run, cancellationToken) =>
+            {
+                var parsed = run.Parsed;
+                var body = new
+                {
+                    kind = "drill",
+                    at = parsed.GetValue(at),
+                    fault = parsed.GetValue(fault),
+                    switchBack = parsed.GetValue(switchBack),
+                    confirm = parsed.GetValue(confirm),
+                };
+                var path = ScheduleCommand.PathOf(parsed.GetRequiredValue(cluster));
+                var answer = await run.PostAsync(
+                    path + (body.confirm ? "" : "?dryRun=true"),
+                    JsonSerializer.Serialize(body),
+                    "Checking",
+                    cancellationToken
+                );
+                if (!body.confirm)
+                {
+                    throw new CliException(
+                        ExitCodes.Refused,
+                        $"The cluster is ready. The drill will {body.fault} its primary, and applications will lose their connections. Repeat the command with --confirm."
+                    );
+                }
+
+                await (
+                    body.at is null
+                        ? FollowAsync(run, answer.Read<JobModel>(), cancellationToken)
+                        : ScheduleCommand.ShowAddedAsync(run, answer)
+                );
+            }
+        );
+    }
+
+    private static async Task FollowAsync(CommandRun run, JobModel job, CancellationToken cancellationToken)
+    {
+        Say($"The drill continues if this command ends. See 'ham4db schedule list {job.ClusterId}'.");
+        while (true)
+        {
+            await Task.Delay(PollInterval, cancellationToken);
+            var answer = await run.Api.GetAsync(ScheduleCommand.PathOf(job.ClusterId), cancellationToken);
+            var all = answer.Read<List<JobModel>>();
+            var shown = job.Message;
+            job = all.Find(listed => listed.Uid == job.Uid)
+                ?? throw new CliException(ExitCodes.NotFound, "The drill is no longer listed. See 'ham4db audit'.");
+            if (job.State is not ("scheduled" or "running"))
+            {
+                await run.ShowAsync(answer with { Text = answer.Json[all.IndexOf(job)].GetRawText() }, _ => { });
+                Say(
+                    job.State == "succeeded"
+                        ? job.Message
+                        : throw new CliException(ExitCodes.Failed, $"The drill did not succeed. {job.Message}")
+                );
+                return;
+            }
+
+            if (job.Message != shown)
+            {
+                Say(job.Message);
+            }
+        }
+
+        void Say(string text) => RowsView.Lines(run.Screen, run.AsJson ? [] : [text]);
+    }
+}

@@ -1,0 +1,88 @@
+using Ham4Db.Simulator.Hosts;
+using Ham4Db.Simulator.Scenarios;
+using Ham4Db.Simulator.Servers;
+
+namespace Ham4Db.Simulator.Faults;
+
+/// <summary>The loss of zones and sites, and what operators do with sites and drills.</summary>
+internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorActions operators)
+{
+    private static readonly TimeSpan DrillPatience = TimeSpan.FromSeconds(90);
+
+    private World World => site.World;
+
+    private Server Primary => World.Servers.MaxBy(server => server.Reign)!;
+
+    private List<Server> Standbys =>
+        World.Servers.FindAll(server => server.Host.IsAtSecondSite != Primary.Host.IsAtSecondSite);
+
+    private string Cluster => $"clusters/{site.ClusterId}";
+
+    public Task RunAsync(Blow blow) =>
+        blow.Kind switch
+        {
+            FaultKind.LoseZone => LoseZoneAsync(blow),
+            FaultKind.IsolateStandbySite => IsolateAsync(blow),
+            FaultKind.SwitchSite => operators.RequestAsync(
+                blow,
+                "switches the site",
+                $"{Cluster}/switch-site?wait=20",
+                $$"""{"site":"{{site.Setup.SiteOf(Standbys[0].Number)}}"}"""
+            ),
+            FaultKind.LoseSite => LoseSiteAsync(blow),
+            _ => DrillAsync(blow),
+        };
+
+    private Task LoseZoneAsync(Blow blow)
+    {
+        var zones = site.Setup.Zones;
+        var zone = zones[blow.Server.Number - 1];
+        return servers.FailPowerAsync(
+            blow,
+            $"zone {zone} loses power",
+            [.. World.Servers.Where(server => zones[server.Number - 1] == zone).Select(server => server.Host)]
+        );
+    }
+
+    private Task IsolateAsync(Blow blow)
+    {
+        var inside = Standbys.ConvertAll(server => server.Host);
+        var cut = new Cut(inside, [.. World.Hosts.Except(inside)]);
+        return blow.DuringAsync(
+            "the standby site is isolated",
+            () => World.Network.Cuts.Add(cut),
+            () => World.Network.Cuts.Remove(cut)
+        );
+    }
+
+    // The manual requires that the old site stays down until the promotion has ended.
+    private async Task LoseSiteAsync(Blow blow)
+    {
+        var (standby, lost) = (
+            site.Setup.SiteOf(Standbys[0].Number),
+            World.Servers.Except(Standbys).Select(server => server.Host).ToList()
+        );
+        await servers.FailPowerAsync(blow with { Server = Primary }, "the active site loses power", lost, PromoteAsync);
+
+        async Task PromoteAsync() =>
+            await operators.RequestAsync(
+                blow,
+                $"promotes the site {standby}",
+                $"{Cluster}/promote-site?wait=20",
+                $$"""{"site":"{{standby}}","confirm":true}"""
+            );
+    }
+
+    private async Task DrillAsync(Blow blow)
+    {
+        var fault = blow.Fault.Variant % 2 == 0 ? "kill" : "isolate";
+        var body =
+            $$"""{"kind":"drill","fault":"{{fault}}","switchBack":{{(blow.Fault.Variant % 3 == 0 ? "true" : "false")}},"confirm":true}""";
+        await operators.RequestAsync(blow, $"starts a drill that will {fault} the primary", $"{Cluster}/jobs", body);
+        var end = World.Now + DrillPatience;
+        while (World.Now < end && await operators.HasOpenJobAsync(blow))
+        {
+            await World.Scheduler.DelayAsync(TimeSpan.FromSeconds(1));
+        }
+    }
+}
