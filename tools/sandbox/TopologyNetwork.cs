@@ -10,7 +10,7 @@ public sealed class TopologyNetwork
 {
     // A hardware address that nobody has: what is sent there gets lost.
     private const string Nowhere = "02:00:00:00:00:01";
-    private readonly string _name = "h4" + Convert.ToHexStringLower(BitConverter.GetBytes(Random.Shared.Next()))[..6];
+    private readonly Dictionary<int, string> _otherBridges = [];
     private readonly string _subnet;
     private readonly int _count;
 
@@ -30,9 +30,11 @@ public sealed class TopologyNetwork
             ?? throw new TopologyException("All networks 10.77.0.0/24 to 10.77.249.0/24 are in use on this machine.");
     }
 
+    internal string Bridge { get; } = "h4" + Convert.ToHexStringLower(BitConverter.GetBytes(Random.Shared.Next()))[..6];
+
     internal string RemovalCommands =>
         string.Concat(Enumerable.Range(0, _count).Select(i => $"ip netns del {NamespaceOf(i)}; "))
-        + $"ip link del {_name}";
+        + $"ip link del {Bridge}";
 
     /// <summary>The address of the manager's host.</summary>
     public string HostAddress => _subnet + "1";
@@ -61,7 +63,7 @@ public sealed class TopologyNetwork
     public async Task CutFromManagerAsync(int index, CancellationToken cancellationToken = default)
     {
         await IpAsync(
-            $"neigh replace {AddressOf(index)} lladdr {Nowhere} dev {_name} nud permanent",
+            $"neigh replace {AddressOf(index)} lladdr {Nowhere} dev {Bridge} nud permanent",
             cancellationToken
         );
         await IpAsync(
@@ -101,16 +103,19 @@ public sealed class TopologyNetwork
     /// <summary>Undoes all cuts.</summary>
     public async Task HealAsync(CancellationToken cancellationToken = default)
     {
-        await IpAsync($"neigh flush dev {_name} nud permanent", cancellationToken);
+        await IpAsync($"neigh flush dev {Bridge} nud permanent", cancellationToken);
         for (var i = 0; i < _count; i++)
         {
             await IpAsync($"-n {NamespaceOf(i)} neigh flush dev eth0 nud permanent", cancellationToken);
-            await IpAsync($"link set {CableOf(i)} master {_name}", cancellationToken);
+            await IpAsync(
+                $"link set {CableOf(i)} master {_otherBridges.GetValueOrDefault(i, Bridge)}",
+                cancellationToken
+            );
         }
     }
 
     /// <summary>The network namespace of a host.</summary>
-    public string NamespaceOf(int index) => $"{_name}n{index + 1}";
+    public string NamespaceOf(int index) => $"{Bridge}n{index + 1}";
 
     /// <summary>The address of a host.</summary>
     public string AddressOf(int index) => $"{_subnet}{index + 11}";
@@ -119,22 +124,28 @@ public sealed class TopologyNetwork
 
     internal async Task CreateAsync(CancellationToken cancellationToken)
     {
-        await IpAsync($"link add {_name} type bridge", cancellationToken);
-        await IpAsync($"addr add {HostAddress}/24 dev {_name}", cancellationToken);
-        await IpAsync($"link set {_name} up", cancellationToken);
+        await IpAsync($"link add {Bridge} type bridge", cancellationToken);
+        await IpAsync($"addr add {HostAddress}/24 dev {Bridge}", cancellationToken);
+        await IpAsync($"link set {Bridge} up", cancellationToken);
         for (var i = 0; i < _count; i++)
         {
             await IpAsync($"netns add {NamespaceOf(i)}", cancellationToken);
             await IpAsync($"link add {CableOf(i)} type veth peer name eth0 netns {NamespaceOf(i)}", cancellationToken);
-            await IpAsync($"link set {CableOf(i)} master {_name} up", cancellationToken);
+            await IpAsync($"link set {CableOf(i)} master {Bridge} up", cancellationToken);
             await IpAsync($"-n {NamespaceOf(i)} addr add {AddressOf(i)}/24 dev eth0", cancellationToken);
             await IpAsync($"-n {NamespaceOf(i)} link set lo up", cancellationToken);
             await IpAsync($"-n {NamespaceOf(i)} link set eth0 up", cancellationToken);
         }
     }
 
-    private string CableOf(int index) => $"{_name}v{index + 1}";
+    internal Task MoveAsync(int index, string bridge, CancellationToken cancellationToken)
+    {
+        _otherBridges[index] = bridge;
+        return IpAsync($"link set {CableOf(index)} master {bridge}", cancellationToken);
+    }
 
-    private static Task<string> IpAsync(string arguments, CancellationToken cancellationToken) =>
+    internal static Task<string> IpAsync(string arguments, CancellationToken cancellationToken) =>
         Shell.RunAsync("ip", arguments.Split(' '), cancellationToken);
+
+    private string CableOf(int index) => $"{Bridge}v{index + 1}";
 }

@@ -47,6 +47,7 @@ internal sealed class LeaseGuard(
         {
             lease.Change(state => state with { IsSuspended = true });
         }
+        GuardSiteReturn();
         var firstPoll = witnesses.RunAsync(stoppingToken);
         var polling = KeepPollingAsync(firstPoll, stoppingToken);
         if (!lease.State.IsSuspended)
@@ -70,6 +71,20 @@ internal sealed class LeaseGuard(
             polling,
             RepeatAsync(options.Fencing.Renewal, ObserveAsync, stoppingToken)
         );
+    }
+
+    private void GuardSiteReturn()
+    {
+        try
+        {
+            lease.Change(state => SiteReturn.Guard(state, Server, database));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The suspension needs no disk.
+            lease.Change(state => state with { IsSuspended = true, AwaitsManager = true });
+            Log.LeaseStepFailed(logger, e.Message);
+        }
     }
 
     private async Task KeepPollingAsync(Task firstPoll, CancellationToken stopping)

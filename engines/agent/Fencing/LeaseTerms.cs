@@ -5,11 +5,13 @@ namespace Ham4Db.OpenGaussAgent.Fencing;
 /// <param name="Replicas">The server's direct replicas that have agents.</param>
 /// <param name="Members">The size of the cluster if the manager answers from a shared store, and 0 otherwise.</param>
 /// <param name="IsUnopposed">The manager knows of no failover, but cannot speak for the others without its store.</param>
+/// <param name="HasStandbySite">A site can be promoted without the knowledge of this server's witnesses.</param>
 internal sealed record LeaseTerms(
     string? Verdict,
     IReadOnlyList<LeaseReplica>? Replicas = null,
     int Members = 0,
-    bool IsUnopposed = false
+    bool IsUnopposed = false,
+    bool HasStandbySite = false
 )
 {
     public const string Granted = "granted";

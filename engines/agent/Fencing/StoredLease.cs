@@ -5,11 +5,15 @@ namespace Ham4Db.OpenGaussAgent.Fencing;
 /// <param name="WriterPid">The latest server process that was seen to be a primary.</param>
 /// <param name="IsSuspended">The lease expired, and the agent suspended the server.</param>
 /// <param name="IsOffered">A manager has answered with terms, so the rule for earlier managers does not apply.</param>
+/// <param name="HasStandbySite">The latest grant said that the cluster has a standby site.</param>
+/// <param name="AwaitsManager">Witnesses cannot renew the lease; see <see cref="SiteReturn"/>.</param>
 internal sealed record StoredLease(
     IReadOnlyList<Witness> Witnesses,
     int WriterPid = 0,
     bool IsSuspended = false,
-    bool IsOffered = false
+    bool IsOffered = false,
+    bool HasStandbySite = false,
+    bool AwaitsManager = false
 );
 
 /// <summary>A replica whose agent has confirmed that it follows this server.</summary>

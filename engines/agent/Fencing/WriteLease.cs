@@ -66,14 +66,17 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
                 var deniesMajority = Grants.Exists(terms =>
                     terms.Members > 0 && (Confirmations + 1) * 2 >= terms.Members
                 );
-                return Confirmations * 2 >= State.Witnesses.Count || IsUnopposed || deniesMajority;
+                return (Confirmations * 2 >= State.Witnesses.Count && !(State.AwaitsManager && IsRequired))
+                    || IsUnopposed
+                    || deniesMajority;
             }
         }
     }
 
     /// <summary>A manager says that the server has a successor, and the witnesses do not all contradict it.</summary>
     public bool IsReplaced =>
-        Answers.Exists(terms => terms.Verdict == LeaseTerms.Replaced) && Confirmations < State.Witnesses.Count;
+        Answers.Exists(terms => terms.Verdict == LeaseTerms.Replaced)
+        && (State.AwaitsManager || Confirmations < State.Witnesses.Count);
 
     /// <summary>At least one manager knows the server as the primary.</summary>
     public bool IsGranted => Grants.Count > 0;
@@ -138,6 +141,11 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
                 State = State with { IsOffered = false, Witnesses = [] };
             }
 
+            if (terms?.Verdict == LeaseTerms.Granted)
+            {
+                State = State with { HasStandbySite = terms.HasStandbySite };
+            }
+            State = State with { AwaitsManager = State.AwaitsManager && IsRequired && !IsGranted && !IsUnopposed };
             foreach (var replica in terms?.Replicas ?? [])
             {
                 HearRelayed(replica, askedAt);

@@ -17,6 +17,7 @@ internal static class AgentLogic
             .AddSingleton(options)
             .AddSingleton(options.Database)
             .AddSingleton(provider => provider.GetRequiredService<ILoggerFactory>().CreateLogger("ham4db-agent"))
+            .AddSingleton<DiskSpace>()
             .AddSingleton<InstanceDescriber>()
             .AddSingleton<OperationDesk>()
             .AddSingleton<LeaseTable>()

@@ -16,6 +16,7 @@ internal sealed class InstanceDescriber(
     OperationDesk desk,
     WriteLease lease,
     ServerProcess process,
+    DiskSpace disks,
     TimeProvider time
 )
 {
@@ -38,7 +39,7 @@ internal sealed class InstanceDescriber(
             ? await database.DescribeAsync(members: true, cancellationToken)
             : await ShareAsync(TimeSpan.FromMilliseconds(request.PatienceMs), cancellationToken);
         instance.NextStart = request.CheckStart ? await database.CheckStartAsync(request, cancellationToken) : null;
-        instance.Disks.AddRange(DiskSpace.Measure(options.Database.DataFolder, database.StorageFolders));
+        instance.Disks.AddRange(disks.Measure(options.Database.DataFolder, database.StorageFolders));
         instance.Data = request.InspectData ? data.Inspect() : null;
         instance.Setup =
             request.InspectSetup && instance.Answers ? await database.InspectSetupAsync(cancellationToken) : null;

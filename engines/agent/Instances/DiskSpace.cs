@@ -3,10 +3,10 @@ using Ham4Db.OpenGaussAgent.Protocol;
 namespace Ham4Db.OpenGaussAgent.Instances;
 
 /// <summary>Measures the file systems that a server writes to.</summary>
-internal static class DiskSpace
+internal class DiskSpace
 {
     /// <summary>The data directory first, then each directory or tablespace that is on another file system.</summary>
-    public static IEnumerable<Disk> Measure(string dataFolder, IEnumerable<string> otherFolders) =>
+    public virtual IEnumerable<Disk> Measure(string dataFolder, IEnumerable<string> otherFolders) =>
         otherFolders
             .Select(folder => Path.Combine(dataFolder, folder))
             .Concat(FoldersIn(Path.Combine(dataFolder, "pg_tblspc")))

@@ -9,6 +9,9 @@ internal sealed record LeaseTerms(LeaseVerdict Verdict, IReadOnlyList<LeaseRepli
     /// <summary>This manager withholds the lease only because it has no store. The lease holds if no manager opposes it.</summary>
     public bool IsUnopposed { get; init; }
 
+    /// <summary>A site can be promoted without the knowledge of the primary's witnesses.</summary>
+    public bool HasStandbySite { get; init; }
+
     /// <summary>The witnesses that a failover can rely on: none if these terms let the agent drop any of them.</summary>
     public string KeptOf(IReadOnlyList<string> witnesses)
     {

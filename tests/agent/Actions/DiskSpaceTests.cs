@@ -15,7 +15,7 @@ public sealed class DiskSpaceTests
         var link = Directory.CreateSymbolicLink(Path.Combine(links.FullName, "16384"), tablespace.Folder);
         tablespace.Fill();
 
-        var full = Assert.Single(DiskSpace.Measure(data.Folder, []), disk => disk.FreeBytes == 0);
+        var full = Assert.Single(new DiskSpace().Measure(data.Folder, []), disk => disk.FreeBytes == 0);
 
         Assert.Equal(link.FullName, full.Path);
     }

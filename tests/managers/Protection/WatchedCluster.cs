@@ -12,7 +12,7 @@ internal sealed class WatchedCluster : IAsyncDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("ham4db-protection-").FullName;
     private readonly string _primary;
 
-    public WatchedCluster(string primary, Dictionary<string, object> settings)
+    public WatchedCluster(string primary, Dictionary<string, object> settings, string managerHost = "127.0.0.1")
     {
         _primary = primary;
         settings["RecoverMasterClusterFilters"] = new[] { "*" };
@@ -21,7 +21,7 @@ internal sealed class WatchedCluster : IAsyncDisposable
         settings["AgentToken"] = NodeAgent.Token;
         settings["InstancePollSeconds"] = 1;
         settings["SwitchoverBudgetMilliseconds"] = 20_000;
-        Manager = new(_folder, "127.0.0.1", settings, []);
+        Manager = new(_folder, managerHost, settings, []);
     }
 
     public ManagerProcess Manager { get; }

@@ -47,6 +47,24 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
             answer(new(200, Encoding.UTF8.GetBytes(await report.ReadAsync(CancellationToken.None))));
     }
 
+    /// <summary>The unit that systemd runs before the database when the host starts.</summary>
+    public void RunBootUnit()
+    {
+        var options = Configure();
+        var store = new FillableStore(options.StateFolder, Host);
+        var process = new SimProcess(World.Scheduler, Host, "boot unit");
+        try
+        {
+            store.SaveLease(SiteReturn.Guard(store.LoadLease(), new(), SimDatabase.Beside(server, options, process)));
+        }
+        catch (IOException)
+        {
+            // A full disk also keeps the server from starting.
+        }
+
+        process.Kill();
+    }
+
     protected override void Launch(SimProcess process)
     {
         var service = new ServiceProcess(World, process, services => Register(services, process));
@@ -78,6 +96,7 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
             .AddSingleton(new AgentPorts { Grpc = Port, Http = Port + 1 })
             .AddSingleton<StateStore>(new FillableStore(options.StateFolder, Host))
             .AddSingleton<ServerProcess>(new SimServerProcess(options.Database, server))
+            .AddSingleton<DiskSpace>(new FillableDisk(Host))
             .AddSingleton<HttpClients>(new AgentHttp(site, process))
             .AddSingleton<IDatabase>(database)
             .AddSingleton<IDataReplacement>(new SimReplacement(database, _copy))
@@ -107,6 +126,21 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
                 DataFolder = "/simulated/data",
             },
         };
+
+    private sealed class FillableDisk(Host host) : DiskSpace
+    {
+        private const long Size = 100L << 30;
+
+        public override IEnumerable<Disk> Measure(string dataFolder, IEnumerable<string> otherFolders) =>
+            [
+                new()
+                {
+                    Path = dataFolder,
+                    TotalBytes = Size,
+                    FreeBytes = host.IsDiskFull ? 0 : Size / 2,
+                },
+            ];
+    }
 
     private sealed class FillableStore(string folder, Host host) : StateStore(folder)
     {

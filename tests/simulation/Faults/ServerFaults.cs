@@ -89,6 +89,7 @@ internal sealed class ServerFaults(Site site, Backups backups)
         {
             await World.Scheduler.DelayAsync(World.Scheduler.Between(0, hosts.Count > 1 ? 5000 : 0));
             host.PowerOn();
+            site.Agents.Find(agent => agent.Host == host)?.RunBootUnit();
             site.StartDaemons();
             servers.Find(server => server.Host == host)?.Start();
         }

@@ -102,7 +102,10 @@ internal sealed class WriteLeases(
             LeaseVerdict.Granted,
             FailsOver(topology) ? [.. ReplicasOf(topology, primary, late)] : [],
             options.SharesStorage() ? members : 0
-        );
+        )
+        {
+            HasStandbySite = topology.Members.Values.Any(topology.IsAtStandbySite),
+        };
     }
 
     // One address can lead to several managers, unless this one knows that it is alone.

@@ -28,10 +28,7 @@ internal static class DemotionTransitions
     public static ClusterState ReportRejoin(ClusterState state, RejoinReport report)
     {
         // Such a replica needs the same export and rebuild as its source.
-        if (
-            state.Demoted.FirstOrDefault(d => d.Key == report.DivergedWith) is { } source
-            && state.Demoted.All(d => d.Key != report.Key)
-        )
+        if (state.FindDemotion(report.DivergedWith) is { } source && state.Demoted.All(d => d.Key != report.Key))
         {
             var follower = new DemotedInstance
             {

@@ -60,7 +60,13 @@ public sealed class RejoinReplica(
     private async Task<InstanceKey?> FindDivergedWithAsync(RejoinRequest request, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(request.Ticket.ClusterId, cancellationToken);
-        if (state.Epoch != request.Ticket.Epoch || !state.Demoted.Any(demoted => demoted.IsRebuiltAutomatically()))
+        if (
+            state.Epoch != request.Ticket.Epoch
+            || !(
+                state.Demoted.Any(demoted => demoted.IsRebuiltAutomatically())
+                || state.LastRecovery?.Plan?.Site is not null
+            )
+        )
         {
             return null;
         }
@@ -68,8 +74,8 @@ public sealed class RejoinReplica(
         var topology = await reader.ProbeAsync(request.Ticket.ClusterId, Timeout, dead: null, cancellationToken);
         var source = topology.SourceOf(request.Key)?.Key;
         if (
-            state.Demoted.FirstOrDefault(demoted => demoted.IsRebuiltAutomatically() && demoted.Key == source)
-                is not { } former
+            state.FindDemotion(source) is not { } former
+            || !former.IsRebuiltAutomatically()
             || topology.Members[request.Key] is not { IsLastCheckValid: true, ErrantGtidSet: "" } replica
             || topology.Members.GetValueOrDefault(request.Primary) is not { IsLastCheckValid: true } primary
         )

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Ham4Db.Core.Health;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.State.Operations;
@@ -110,4 +111,27 @@ public sealed record ClusterState : StoredRecord
     /// <summary>Whether a rebuild has reserved a server.</summary>
     public bool IsRebuilding(InstanceKey key) =>
         Rebuilds.Any(rebuild => rebuild.Phase != RebuildPhase.Ended && rebuild.Request.Instance == key);
+
+    /// <summary>The demotion of a server. That of a lost site's primary outlasts its rejoin, because its replicas may return later.</summary>
+    public DemotedInstance? FindDemotion(InstanceKey? key) =>
+        Demoted.FirstOrDefault(demoted => demoted.Key == key)
+        ?? (
+            LastRecovery
+                is {
+                    Status: RecoveryStatus.Succeeded,
+                    Plan: { Kind: RecoveryKind.DeadPrimary, Site: not null } plan
+                } last
+            && last.Failed == key
+                ? new()
+                {
+                    Key = last.Failed,
+                    RecoveryUid = last.Uid,
+                    At = last.StartedAt,
+                    LostItsSite = true,
+                    Successor = plan.Candidate,
+                    PromotedAt = plan.Steps.FirstOrDefault(step => step.Kind == PlanStepKind.WaitForApply)?.GtidSet
+                        ?? "",
+                }
+                : null
+        );
 }

@@ -1,0 +1,31 @@
+using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.OpenGaussAgent.Protocol;
+
+namespace Ham4Db.OpenGaussAgent.Fencing;
+
+/// <summary>
+/// Keeps a primary that went down with its host from writing until a manager confirms it. A standby site may have been
+/// promoted meanwhile, and the replicas at the old site would still acknowledge commits and renew the lease.
+/// </summary>
+internal static class SiteReturn
+{
+    /// <summary>Applies the rule when the host or the agent starts.</summary>
+    /// <returns>The lease from now on.</returns>
+    public static StoredLease Guard(StoredLease lease, DatabaseProcess server, IDatabase database)
+    {
+        var hasOutlivedAgent = server.Alive && server.Pid == lease.WriterPid;
+        if (lease is not { HasStandbySite: true, Witnesses.Count: > 0 } || hasOutlivedAgent)
+        {
+            return lease;
+        }
+
+        // MySQL and MariaDB start read-only, and only a manager changes that.
+        if (!database.CanDemote || database.StartsReadOnly(server.Pid))
+        {
+            return lease with { AwaitsManager = lease.AwaitsManager || lease.IsSuspended };
+        }
+
+        database.BlockRestart();
+        return lease with { IsSuspended = true, AwaitsManager = true };
+    }
+}

@@ -1,0 +1,118 @@
+using Ham4Db.Topologies;
+
+namespace Ham4Db.Managers.Tests.Sites;
+
+/// <summary>Zones and a standby site on real servers, under writes.</summary>
+public sealed class SiteTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task Losing_the_zone_of_the_primary_loses_no_row(string engine)
+    {
+        await using var lab = await SiteLab.StartAsync(engine, far: 0);
+        await lab.Manager.RunAsync("place", lab.Address(3), "--priority", "5");
+
+        // The other zones fall behind, which would cost rows if the primary's neighbor could acknowledge.
+        await lab.Network.CutAsync(0, 2, Token);
+        await lab.Network.CutAsync(0, 3, Token);
+        await Task.Delay(TimeSpan.FromMilliseconds(500), TimeProvider.System, Token);
+        lab.PowerOff(0, 1);
+        await lab.Network.HealAsync(Token);
+
+        var primary = await lab.AwaitWritesAsync();
+        Assert.InRange(primary, 2, 3);
+        await lab.PowerOnAsync(0, 1);
+        await lab.AwaitAcknowledgersAsync(primary, 0, 1, primary == 2 ? 3 : 2);
+        await lab.Writer.StopAsync();
+        Assert.Empty(await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token));
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_site_switch_loses_no_row_and_a_lost_leader_is_replaced(string engine)
+    {
+        await using var lab = await SiteLab.StartAsync(engine, far: 2);
+        var (leader, follower) = await AwaitStandbySiteAsync(lab);
+
+        lab.PowerOff(leader);
+        await lab.AwaitSourceAsync(follower, 0);
+        await lab.PowerOnAsync(leader);
+        await lab.AwaitSourceAsync(leader, follower);
+        await lab.AwaitAcknowledgersAsync(0, 2, 3);
+        await lab.AwaitHealthAsync();
+
+        var before = lab.Writer.Acknowledged.Count;
+        await lab.Manager.RunAsync("site", "switch", "dr", "--all");
+        var primary = await lab.AwaitWritesAsync();
+        Assert.InRange(primary, 4, 5);
+        ReportOutage(lab.Writer.Acknowledged.Skip(before - 1).ToList());
+
+        await lab.AwaitAcknowledgersAsync(primary, primary == 4 ? 5 : 4);
+        await AwaitOneLinkAsync(lab, primary);
+        await lab.AwaitHealthAsync();
+        await lab.Writer.StopAsync();
+        Assert.Empty(await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token));
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_disaster_promotion_states_its_loss_and_exports_exactly_those_rows(string engine)
+    {
+        await using var lab = await SiteLab.StartAsync(engine, far: 2);
+        var (leader, _) = await AwaitStandbySiteAsync(lab);
+        await lab.Network.CutAsync(0, leader, Token);
+        await lab.AwaitWritesAsync();
+        await lab.Writer.StopAsync();
+        await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Token);
+        lab.PowerOff(0, 1, 2, 3);
+        await lab.Network.HealAsync(Token);
+
+        var refusal = await Assert.ThrowsAsync<TopologyException>(() =>
+            lab.Manager.RunAsync("site", "promote", "dr", lab.Name)
+        );
+        Assert.Contains("--confirm", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(
+            0,
+            (await lab.Manager.TryGetAsync("api/v2/recoveries"))!.Value.EnumerateArray().Count(HasSucceeded)
+        );
+
+        var plan = await lab.Manager.RunAsync("site", "promote", "dr", lab.Name, "--confirm");
+        TestContext.Current.TestOutputHelper!.WriteLine(plan);
+        var primary = await lab.ReadSourceAsync(4) == 5 ? 5 : 4;
+        var lost = await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token);
+        Assert.InRange(lost.Count, 19, int.MaxValue);
+        Assert.Matches(engine == "mariadb" ? $" {lost.Count} transactions" : "bytes|[KM]i?B", plan);
+
+        await lab.PowerOnAsync(0, 1, 2, 3);
+        await AwaitOneLinkAsync(lab, primary);
+        await lab.AwaitHealthAsync();
+        Assert.Equal(lost.Count, await lab.CountExportedRowsAsync(0, primary));
+    }
+
+    private static bool HasSucceeded(System.Text.Json.JsonElement recovery) =>
+        recovery.GetProperty("status").GetString() == "succeeded";
+
+    private static void ReportOutage(List<AcknowledgedWrite> writes)
+    {
+        var outage = writes
+            .Zip(writes.Skip(1), (before, after) => new WriteOutage(before, after))
+            .Max(gap => gap.Duration);
+        TestContext.Current.TestOutputHelper!.WriteLine($"Writes stopped for {outage.TotalMilliseconds:0} ms.");
+    }
+
+    private static async Task<(int Leader, int Follower)> AwaitStandbySiteAsync(SiteLab lab)
+    {
+        await lab.Cluster.WaitAsync("a leader", async () =>
+            await lab.ReadSourceAsync(4) == 5 || await lab.ReadSourceAsync(5) == 4
+        );
+        await lab.AwaitHealthAsync();
+        return await lab.ReadSourceAsync(5) == 4 ? (4, 5) : (5, 4);
+    }
+
+    private static Task AwaitOneLinkAsync(SiteLab lab, int primary) =>
+        lab.Cluster.WaitAsync("the old site follows through one leader", async () =>
+        {
+            var sources = await Task.WhenAll(Enumerable.Range(0, SiteLab.Near).Select(lab.ReadSourceAsync));
+            var leader = Array.IndexOf(sources, primary);
+            return leader >= 0 && sources.Count(source => source == leader) == SiteLab.Near - 1;
+        });
+}
