@@ -73,7 +73,6 @@ internal static class CommandGroups
                 "failover",
                 "plan",
                 "recover",
-                "takeover",
                 "recoveries",
                 "ack",
                 "runbook",

@@ -88,8 +88,12 @@ public sealed class CommandLineTests
         );
 
         Assert.Equal(
-            root.Subcommands.Select(c => c.Name).Order(StringComparer.Ordinal),
+            root.Subcommands.Where(c => !c.Hidden).Select(c => c.Name).Order(StringComparer.Ordinal),
             groups.Values.SelectMany(names => names).Order(StringComparer.Ordinal)
+        );
+        Assert.Equal(
+            ["build", "reclone", "takeover"],
+            root.Subcommands.Where(c => c.Hidden).Select(c => c.Name).Order(StringComparer.Ordinal)
         );
         Assert.Contains("move-up", groups["Move replicas:"]);
         Assert.Contains("stop-replica", groups["One instance:"]);

@@ -85,6 +85,9 @@ internal static class OperationCommand
                 }
             }
         );
+
+        // The help shows one way to replace a server's data, which is rebuild.
+        command.Hidden = rule.Kind is "build" or "reclone";
         foreach (var alias in rule.Aliases)
         {
             command.Aliases.Add(alias);

@@ -12,12 +12,12 @@ internal static class RunbookCommand
     {
         var finding = new Argument<string?>("finding")
         {
-            Description = "A name that 'ham4db analysis' prints, such as DeadMaster. Default: the whole runbook.",
+            Description = "A finding, such as DeadMaster, or a section, such as start-here. Default: everything.",
             Arity = ArgumentArity.ZeroOrOne,
             HelpName = "finding",
         };
         finding.CompletionSources.Add([.. Enum.GetValues<AnalysisCode>().Select(FailureAnalysis.LegacyName)]);
-        var command = new Command("runbook", "Show how to resolve a finding. Works without a manager.") { finding };
+        var command = new Command("runbook", "Show what to do in an incident. Works without a manager.") { finding };
         command.SetAction(
             async (parsed, _) =>
             {

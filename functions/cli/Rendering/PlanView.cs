@@ -59,7 +59,7 @@ internal static class PlanView
 
     private static Table Verdicts(PlanModel plan)
     {
-        var table = new Table().SimpleBorder().AddColumns("Instance", "Verdict", "Reason");
+        var table = new Table().SimpleBorder().AddColumns("Instance", "Promotion", "Reason");
         foreach (var verdict in plan.Verdicts)
         {
             var word = verdict switch

@@ -4,7 +4,7 @@ using Ham4Db.Cli.Rendering;
 
 namespace Ham4Db.Cli.Commands;
 
-/// <summary><c>rejoin</c>: has a former primary of PostgreSQL or openGauss set back that waits for a person's decision.</summary>
+/// <summary><c>rejoin</c>: shows what a former primary would lose. The help omits <c>--discard</c> in favor of <c>rebuild</c>.</summary>
 internal static class RejoinCommand
 {
     public static Command Create(CliEnvironment environment)
@@ -13,14 +13,16 @@ internal static class RejoinCommand
         var discards = new Option<bool>("--discard")
         {
             Description = "Rejoin, and discard the instance's errant transactions.",
+            Hidden = true,
         };
         var force = new Option<bool>("--force")
         {
             Description = "With --discard, overwrite the data even if those transactions cannot be saved.",
+            Hidden = true,
         };
         return ClientCommand.Create(
             "rejoin",
-            "Show what a former primary would lose by rejoining; --discard rejoins it.",
+            "Show why a former primary has not rejoined, and what a rebuild would discard.",
             environment,
             [instance, discards, force],
             async (run, cancellationToken) =>
@@ -63,7 +65,7 @@ internal static class RejoinCommand
         screen.Line(
             rejoin.IsAccepted
                 ? $"[green]The server will be rewound and will replicate from {source}.[/]"
-                : $"With --discard, the server loses any errant transactions and replicates from {source}."
+                : $"To replace its data and let it replicate from {source}, run 'ham4db rebuild {instance} --confirm'."
         );
     }
 }

@@ -4,7 +4,7 @@ using Ham4Db.Cli.Rendering;
 
 namespace Ham4Db.Cli.Commands;
 
-/// <summary><c>takeover</c>: hands a living primary's role over.</summary>
+/// <summary><c>takeover</c>: the switchover with orchestrator's defaults. The help shows only <c>switchover</c>.</summary>
 internal static class TakeoverCommand
 {
     public static Command Create(CliEnvironment environment)
@@ -20,7 +20,7 @@ internal static class TakeoverCommand
         };
         var budget = BudgetOption.Create();
         var dryRun = DryRunOption.Create();
-        return ClientCommand.Create(
+        var command = ClientCommand.Create(
             "takeover",
             "Switch over as orchestrator does: without --auto, replication on the old primary stays stopped.",
             environment,
@@ -58,6 +58,8 @@ internal static class TakeoverCommand
                 );
             }
         );
+        command.Hidden = true;
+        return command;
     }
 
     // The manager would record the missing option as a failed recovery.

@@ -93,7 +93,7 @@ internal sealed class AcceptPrimaryEndpoints(
 
         if (member.Snapshot.IsReplica)
         {
-            throw OperationException.Refused($"{key} is a replica. Use 'ham4db takeover' to make it the primary.");
+            throw OperationException.Refused($"{key} is a replica. Use 'ham4db switchover' to make it the primary.");
         }
 
         var silent = topology.Members.Values.FirstOrDefault(m =>
