@@ -24,6 +24,9 @@ internal static class PlanCommand
             "Plan a switchover to this replica. Default, or 'auto': the best candidate."
         );
         takeover.Arity = ArgumentArity.ZeroOrOne;
+
+        // The help shows 'switchover --dry-run' instead.
+        takeover.Hidden = true;
         var snapshot = SnapshotOption.Create();
         var command = ClientCommand.Create(
             "plan",
