@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Ham4Db.Production.Tests;
 
-/// <summary>The commands and the ports of docs/setup.md, so that the test does what a reader would.</summary>
+/// <summary>The commands and the ports of the production guide and the tutorial, so that the test does what a reader would.</summary>
 internal static partial class Manual
 {
     private static readonly string[] Lines = Repository.Read("docs", "setup.md").Split('\n');
@@ -17,16 +17,22 @@ internal static partial class Manual
         ["operators"] = "10.0.0.1",
     };
 
-    public static IEnumerable<(string Host, string Command)> Commands =>
-        Lines
-            .SkipWhile(line => line != "```text setup")
-            .Skip(1)
-            .TakeWhile(line => line != "```")
-            .Select(line => line.Split('#', 2, StringSplitOptions.TrimEntries))
-            .Select(parts => (parts[0], parts[1]));
+    /// <summary>The production guide's setup.</summary>
+    public static IEnumerable<(string Host, string Command)> Commands => CommandsOf("setup.md", "setup");
 
     [GeneratedRegex(@"\d{4,5}", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Ports { get; }
+
+    /// <summary>The lines of a page's blocks that begin with <c>```text</c> and one of the labels, in their order.</summary>
+    public static IEnumerable<(string Host, string Command)> CommandsOf(string page, params string[] labels) =>
+        Repository
+            .Read("docs", page)
+            .Split("```")
+            .Select(block => block.TrimEnd().Split('\n'))
+            .Where(lines => labels.Any(label => lines[0] == $"text {label}"))
+            .SelectMany(lines => lines.Skip(1))
+            .Select(line => line.Split('#', 2, StringSplitOptions.TrimEntries))
+            .Select(parts => (parts[0], parts[1]));
 
     /// <summary>The rules that let a host receive only what the table of ports lists.</summary>
     public static string FirewallOf(string host)

@@ -17,6 +17,39 @@ public sealed class ProductionTests(Supplies supplies)
         Assert.True(Manual.Commands.Count() <= 12);
     }
 
+    [LongFact]
+    public async Task The_tutorial_gives_a_protected_cluster_and_keeps_its_rows()
+    {
+        await using var lab = new Lab(supplies, "mariadb");
+        using var shop = new Shop(lab);
+        await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
+        var commands = Manual.CommandsOf("getting-started.md", "tutorial").ToList();
+        var setup = commands.TakeWhile(line => line.Host != "app").ToList();
+        var last = "";
+        foreach (var (host, command) in setup)
+        {
+            last = await shop.RunAsync(host, command);
+        }
+
+        Assert.EndsWith("Protected.", last, StringComparison.Ordinal);
+        await shop.StartWritingAsync();
+        await FollowUnderWritesAsync(lab, shop, commands.Skip(setup.Count));
+        Assert.Equal("2", await lab.QueryAsync(await shop.FindPrimaryAsync(), "SELECT COUNT(*) FROM notes"));
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task The_routine_commands_of_the_production_guide_work_under_writes(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab);
+        await lab.AddAsync(Manual.Commands.Select(line => line.Host).Distinct());
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+
+        await FollowUnderWritesAsync(lab, shop, Manual.CommandsOf("setup.md", "routine", $"routine {engine}"));
+        await lab.RunAsync("db1", "grep -q ham4db_row /root/ham4db-store.sql");
+    }
+
     [Theory, LongData("mariadb"), LongData("postgresql")]
     public async Task No_failure_and_no_routine_task_loses_a_row_or_needs_an_operator(string engine)
     {
@@ -70,6 +103,31 @@ public sealed class ProductionTests(Supplies supplies)
 
         Assert.Contains("Too many connections", await clients, StringComparison.Ordinal);
         Assert.Equal("30", await lab.QueryAsync("db1", "SELECT @@max_connections"));
+    }
+
+    // Like a reader, it lets the cluster become healthy after each command.
+    private static async Task FollowUnderWritesAsync(Lab lab, Shop shop, IEnumerable<(string, string)> commands)
+    {
+        foreach (var (host, command) in commands)
+        {
+            await shop.SurviveAsync(command, () => FollowAsync(lab, shop, host, command));
+        }
+    }
+
+    private static Task FollowAsync(Lab lab, Shop shop, string host, string command)
+    {
+        // The application is outside the hosts, and does not know their names.
+        if (host == "app")
+        {
+            var query = command
+                .Replace("lb1", "10.0.0.31", StringComparison.Ordinal)
+                .Replace("PASSWORD", shop.Password, StringComparison.Ordinal);
+            return lab.ControlAsync("client", query);
+        }
+
+        // The hosts have this version already, so apt would do nothing.
+        var installs = command.StartsWith("apt install", StringComparison.Ordinal);
+        return installs ? lab.InstallAsync(host) : shop.RunAsync(host, command);
     }
 
     private static async Task<string> FindReplicaAsync(Shop shop)

@@ -2,7 +2,7 @@ using Ham4Db.Topologies;
 
 namespace Ham4Db.Managers.Tests.Manual;
 
-/// <summary>Agents that are set up differently from the tutorial either work or say what is wrong.</summary>
+/// <summary>Agents that are set up differently from the manual either work or say what is wrong.</summary>
 public sealed class AgentSetupTests
 {
     [Fact]

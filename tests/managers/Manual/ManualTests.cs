@@ -3,12 +3,12 @@ using Ham4Db.Topologies;
 
 namespace Ham4Db.Managers.Tests.Manual;
 
-/// <summary>Follows the tutorial and the MySQL page on real servers, with the blocks that those pages show.</summary>
+/// <summary>Follows the manual setup and the MySQL page on real servers, with the blocks that those pages show.</summary>
 public sealed class ManualTests
 {
     private const string Long = "Set HAM4DB_ALL_TESTS=1 to run it.";
 
-    private readonly ManualPage _tutorial = new("getting-started.md");
+    private readonly ManualPage _setup = new("manual-setup.md");
     private readonly ManualPage _mysql = new("mysql.md");
 
     public static bool RunsAll => Environment.GetEnvironmentVariable("HAM4DB_ALL_TESTS") == "1";
@@ -16,26 +16,26 @@ public sealed class ManualTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [LongFact]
-    public async Task The_tutorial_prints_what_it_shows()
+    public async Task The_setup_prints_what_it_shows()
     {
         await using var topology = await StartServersAsync(ServerFlavor.MariaDb, "# MariaDB");
         await using var host = new ManagerHost(topology.Servers);
         await ReplicateAsync(topology, host, "-- MariaDB 10.5", "CHANGE MASTER");
         await topology.Primary.ExecuteAsync(_mysql.Block("SET GLOBAL rpl_semi"), Cancellation);
-        await topology.Primary.ExecuteAsync(_tutorial.Block("CREATE DATABASE"), Cancellation);
-        await topology.Primary.ExecuteAsync(_tutorial.Block("CREATE USER ham4db_agent"), Cancellation);
+        await topology.Primary.ExecuteAsync(_setup.Block("CREATE DATABASE"), Cancellation);
+        await topology.Primary.ExecuteAsync(_setup.Block("CREATE USER ham4db_agent"), Cancellation);
         await StartManagerAsync(host);
         await FollowAsync(host, "ham4db alias");
         await FollowAsync(host, "ham4db check");
 
         await StartHAProxyAsync(topology, host);
-        var order = _tutorial.Block("order()");
-        await host.ExpectAsync(order, _tutorial.After(order));
+        var order = _setup.Block("order()");
+        await host.ExpectAsync(order, _setup.After(order));
         host.Profile.Add(host.Localize(order[..order.LastIndexOf('\n')]));
 
-        var switchover = _tutorial.Block("ham4db switchover");
+        var switchover = _setup.Block("ham4db switchover");
         await host.RunAsync(switchover.Split('\n')[0] + " --dry-run");
-        await host.ExpectAsync(switchover, _tutorial.After(switchover));
+        await host.ExpectAsync(switchover, _setup.After(switchover));
         await host.UntilAsync("ham4db check shop", "shop: pass … db1:3306 would be promoted. …");
 
         // A reader is slower than the new primary's first probe. Before that probe, a loss cannot be ruled out.
@@ -56,7 +56,7 @@ public sealed class ManualTests
         // The blocks that install packages need root. Any other block needs a step above.
         Assert.Equal(
             ["apt install", "apt install"],
-            _tutorial.Unread.Select(block => string.Join(' ', block.Split(' ').Take(2)))
+            _setup.Unread.Select(block => string.Join(' ', block.Split(' ').Take(2)))
         );
     }
 
@@ -84,7 +84,7 @@ public sealed class ManualTests
         host.UntilAsync("mariadb -h 10.0.0.8 -P 5000 -u app -papp-password -NB -e 'SELECT @@report_host'", server);
 
     private Task FollowAsync(ManagerHost host, string command) =>
-        host.UntilAsync(_tutorial.Block(command), _tutorial.After(command));
+        host.UntilAsync(_setup.Block(command), _setup.After(command));
 
     private Task<Topology> StartServersAsync(ServerFlavor flavor, string settings) =>
         Topology.StartAsync(
@@ -123,32 +123,32 @@ public sealed class ManualTests
     {
         // The test starts the services itself.
         host.Profile.Add("systemctl() { :; }");
-        var environment = _tutorial.Block("PASSWORD='");
+        var environment = _setup.Block("PASSWORD='");
         await File.WriteAllTextAsync(host.Localize("/etc/ham4db/ham4db.env"), environment, Cancellation);
-        await host.AddSettingsAsync(_tutorial.Block("DiscoverySeeds"));
-        await host.ExpectAsync(_tutorial.Block("configuration --check"), "… The configuration has no errors.");
+        await host.AddSettingsAsync(_setup.Block("DiscoverySeeds"));
+        await host.ExpectAsync(_setup.Block("configuration --check"), "… The configuration has no errors.");
         await host.StartAsync(environment);
     }
 
     private async Task RebuildWithAgentsAsync(Topology topology, ManagerHost host)
     {
-        await host.AddSettingsAsync($"{{{_tutorial.Block("AccessTokens")}}}");
-        var list = _tutorial.Block("ham4db agents");
+        await host.AddSettingsAsync($"{{{_setup.Block("AccessTokens")}}}");
+        var list = _setup.Block("ham4db agents");
         host.Profile.Add(list.Split('\n')[0]);
-        await host.StartAsync(_tutorial.Block("PASSWORD='"));
+        await host.StartAsync(_setup.Block("PASSWORD='"));
 
         await using var first = await StartAgentAsync(topology.Servers[0], host);
         await using var second = await StartAgentAsync(topology.Servers[1], host);
         await using var third = await StartAgentAsync(topology.Servers[2], host);
         await host.UntilAsync(
             list,
-            _tutorial.After(list).Replace("15000", $"{first.AgentPort}", StringComparison.Ordinal)
+            _setup.After(list).Replace("15000", $"{first.AgentPort}", StringComparison.Ordinal)
         );
         await host.UntilAsync(
             "ham4db check shop",
             "shop: pass … can call the agent of db2:3306. … can call the agent of db3:3306. … db1:3306 fences itself …"
         );
-        await host.ExpectAsync(_tutorial.Block("ham4db rebuild"), "… Succeeded …");
+        await host.ExpectAsync(_setup.Block("ham4db rebuild"), "… Succeeded …");
         await host.UntilAsync("ham4db topology", "shop (… db2:3306 replica ro lag 0 s …");
         await host.ExpectAsync("ham4db stop-replica db3:3306", "… in cluster shop: …");
         await host.ExpectAsync("ham4db recoveries shop", "… Acknowledged Loss … none found …");
@@ -158,7 +158,7 @@ public sealed class ManualTests
     private Task<MySqlAgent> StartAgentAsync(DatabaseServer server, ManagerHost host) =>
         MySqlAgent.StartAsync(server, [], settings =>
         {
-            var text = _tutorial.Block("AdvertisedAddress").Replace("db1", server.Host, StringComparison.Ordinal);
+            var text = _setup.Block("AdvertisedAddress").Replace("db1", server.Host, StringComparison.Ordinal);
             var manual = JsonNode.Parse(host.Localize(text))!.AsObject();
             manual["Server"]!["IntervalSeconds"] = 1;
             foreach (var (name, value) in manual.Where(pair => pair.Key != "Database"))
@@ -184,7 +184,7 @@ public sealed class ManualTests
         );
         await host.AddSettingsAsync(host.Router.Settings);
         await host.Router.StartAsync(topology.Servers, progress: null, Cancellation);
-        await host.RunAsync(_tutorial.Block("configuration reload"));
+        await host.RunAsync(_setup.Block("configuration reload"));
         await UntilRoutedAsync(host, "db1");
     }
 }

@@ -32,10 +32,10 @@ public sealed class PostgreSqlRecipeTests : IDisposable
             Cancellation
         );
 
-        var tutorial = new ManualPage("getting-started.md");
-        host.Profile.Add(tutorial.Block("ham4db agents").Split('\n')[0]);
+        var setup = new ManualPage("manual-setup.md");
+        host.Profile.Add(setup.Block("ham4db agents").Split('\n')[0]);
         await host.AddSettingsAsync(Read("DiscoverySeeds"));
-        await host.AddSettingsAsync($"{{{tutorial.Block("AccessTokens")}}}");
+        await host.AddSettingsAsync($"{{{setup.Block("AccessTokens")}}}");
         await host.StartAsync(Read("PASSWORD='"));
         await host.RunAsync("ham4db alias db1:5432 shop");
         foreach (var node in topology.Nodes)
