@@ -60,7 +60,10 @@ public sealed class DrillTests
     public async Task Scheduled_work_survives_a_restart_of_the_manager_unless_it_is_canceled()
     {
         await using var lab = await SiteLab.StartAsync("mariadb", far: 0);
-        var at = TimeProvider.System.GetUtcNow().AddSeconds(20).ToString("O");
+        var at = TimeProvider
+            .System.GetUtcNow()
+            .AddSeconds(20)
+            .ToString("yyyy-MM-dd'T'HH:mm:ssK", System.Globalization.CultureInfo.InvariantCulture);
         await lab.Manager.RunAsync("schedule", "rolling-restart", lab.Name, "--at", at);
         var restart = (await lab.GetAsync("jobs"))[0].GetProperty("uid").GetString()!;
         await lab.Manager.RunAsync("schedule", "cancel", lab.Name, restart);

@@ -92,15 +92,23 @@ internal abstract class SiteLab : IAsyncDisposable
     public async Task<JsonElement> GetAsync(string part) =>
         await Manager.TryGetAsync($"api/v2/clusters/{Name}/{part}") ?? JsonElement.Parse("null");
 
-    /// <summary>Kills servers together with their agents.</summary>
-    public void PowerOff(params int[] servers)
+    /// <summary>Kills a server together with its agent.</summary>
+    public void Kill(int server)
     {
-        Array.ForEach(servers, KillAgent);
-        Array.ForEach(servers, server => Servers[server].Kill());
+        KillAgent(server);
+        Servers[server].Kill();
+    }
+
+    /// <summary>Disconnects the hosts first, because their kernels would still deliver what the servers had sent.</summary>
+    public async Task PowerOffAsync(params int[] servers)
+    {
+        await Task.WhenAll(servers.Select(server => Network.IsolateAsync(server, Token)));
+        Array.ForEach(servers, Kill);
     }
 
     public async Task PowerOnAsync(params int[] servers)
     {
+        await Network.HealAsync(Token);
         foreach (var server in servers)
         {
             await Servers[server].StartAgainAsync(Token);

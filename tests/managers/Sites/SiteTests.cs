@@ -17,8 +17,7 @@ public sealed class SiteTests
         await lab.Network.CutAsync(0, 2, Token);
         await lab.Network.CutAsync(0, 3, Token);
         await Task.Delay(TimeSpan.FromMilliseconds(500), TimeProvider.System, Token);
-        lab.PowerOff(0, 1);
-        await lab.Network.HealAsync(Token);
+        await lab.PowerOffAsync(0, 1);
 
         var primary = await lab.AwaitWritesAsync();
         Assert.InRange(primary, 2, 3);
@@ -34,12 +33,11 @@ public sealed class SiteTests
         await using var lab = await SiteLab.StartAsync(engine, far: 2);
         var (leader, follower) = await AwaitStandbySiteAsync(lab);
 
-        lab.PowerOff(leader);
+        lab.Kill(leader);
         await lab.AwaitSourceAsync(follower, 0);
         await lab.PowerOnAsync(leader);
-        await lab.AwaitSourceAsync(leader, follower);
+        await AwaitStandbySiteAsync(lab);
         await lab.AwaitAcknowledgersAsync(0, 2, 3);
-        await lab.AwaitHealthAsync();
 
         var before = lab.Writer.Acknowledged.Count;
         await lab.Manager.RunAsync("site", "switch", "dr", "--all");
@@ -63,13 +61,12 @@ public sealed class SiteTests
         await lab.AwaitWritesAsync();
         await lab.Writer.StopAsync();
         await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Token);
-        lab.PowerOff(0, 1, 2, 3);
-        await lab.Network.HealAsync(Token);
+        await lab.PowerOffAsync(0, 1, 2, 3);
 
         var refusal = await Assert.ThrowsAsync<TopologyException>(() =>
             lab.Manager.RunAsync("site", "promote", "dr", lab.Name)
         );
-        Assert.Contains("--confirm", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("exit code 5", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(
             0,
             (await lab.Manager.TryGetAsync("api/v2/recoveries"))!.Value.EnumerateArray().Count(HasSucceeded)

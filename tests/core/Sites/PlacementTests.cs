@@ -1,0 +1,92 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Reconciliation;
+using Ham4Db.Core.Sites;
+using Ham4Db.Core.Tests.Fixtures;
+
+namespace Ham4Db.Core.Tests.Sites;
+
+/// <summary>What zones, sites and the rules of servers mean for plans, repairs and checks.</summary>
+public sealed class PlacementTests
+{
+    [Fact]
+    public void The_highest_priority_is_promoted()
+    {
+        var fleet = PlacedFleet.Of("abcd").Change(4, server => server with { Priority = 5 });
+
+        Assert.Equal(TestFleet.Key(4), PlanFailover(fleet).Candidate);
+    }
+
+    [Fact]
+    public void A_standby_site_is_not_promoted_although_nothing_else_is_left() =>
+        Assert.False(PlanFailover(PlacedFleet.Of("abXY").Invalid(2)).IsExecutable);
+
+    [Theory]
+    [InlineData("aabc", 2)]
+    [InlineData("abcX", 4)]
+    public void A_replica_in_the_zone_of_the_primary_or_at_a_standby_site_must_stop_acknowledging(
+        string zones,
+        int port
+    )
+    {
+        var difference = Assert.Single(FindDifferences(PlacedFleet.Of(zones).Acknowledge(port)));
+
+        Assert.Equal((TestFleet.Key(port), DifferenceKind.WrongAcknowledgers), (difference.Instance, difference.Kind));
+    }
+
+    [Fact]
+    public void Only_the_leader_of_a_standby_site_follows_the_primary()
+    {
+        var fleet = PlacedFleet.Of("abcXY");
+
+        var difference = Assert.Single(FindDifferences(fleet));
+
+        Assert.Equal((TestFleet.Key(5), DifferenceKind.WrongSource), (difference.Instance, difference.Kind));
+        Assert.Empty(FindDifferences(fleet.From(4, 5).Learn()));
+    }
+
+    [Fact]
+    public void A_leader_is_replaced_only_when_its_replicas_have_lost_it_too()
+    {
+        var fleet = PlacedFleet.Of("abcXY").From(4, 5).Learn().Invalid(4);
+        Assert.Equal(TestFleet.Key(4), StandbyLeader.Of(fleet.Topology, fleet[5])?.Key);
+
+        fleet.FailsToConnect(5);
+
+        Assert.Equal(TestFleet.Key(5), StandbyLeader.Of(fleet.Topology, fleet[5])?.Key);
+    }
+
+    [Fact]
+    public void A_standby_site_shows_what_its_promotion_would_lose()
+    {
+        var sites = SiteStatus.ListOf(PlacedFleet.Of("abcX").Has("0-1-97", 4).Topology);
+
+        Assert.Equal([null, "3 transactions"], sites.Select(site => site.Unreplicated), StringComparer.Ordinal);
+    }
+
+    [Fact]
+    public void A_placement_that_would_block_commits_is_refused()
+    {
+        var fleet = PlacedFleet.Of("aaa", acrossZones: false);
+
+        var reason = PlacementRules.WhyNot(fleet.Topology, fleet.Desired.Placement! with { AcrossZones = true }, new());
+
+        Assert.Contains("only 0 could acknowledge", reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("abc", true, "would lose no commit and need no operator")]
+    [InlineData("aabc", false, "could lose commits")]
+    [InlineData("aab", true, "would need an operator")]
+    public void The_check_says_what_the_loss_of_a_zone_costs(string zones, bool acrossZones, string expected)
+    {
+        var line = ZoneOutlook.Check(PlacedFleet.Of(zones, acrossZones).Topology, new(), new()).First();
+
+        Assert.Contains(expected, line.Description, StringComparison.Ordinal);
+    }
+
+    private static RecoveryPlan PlanFailover(TestFleet fleet) =>
+        RecoveryPlanner.PlanDeadPrimary(fleet.Dead(1).Topology, TestFleet.Key(1), new RecoveryPolicy());
+
+    private static List<Difference> FindDifferences(TestFleet fleet) => [.. Differences.Find(fleet.Topology, new())];
+}
