@@ -150,6 +150,8 @@ public static class ApiRegistration
             .AddEndpoints<RejoinEndpoints>()
             .AddEndpoints<AcceptPrimaryEndpoints>()
             .AddEndpoints<CheckEndpoints>()
+            .AddEndpoints<CountdownEndpoints>()
+            .AddEndpoints<RouterEndpoints>()
             .AddEndpoints<DesiredStateEndpoints>()
             .AddEndpoints<RebuildEndpoints>()
             .AddEndpoints<JoinEndpoints>()

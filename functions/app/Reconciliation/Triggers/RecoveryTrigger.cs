@@ -245,7 +245,16 @@ public sealed class RecoveryTrigger(
             "",
             time.GetUtcNow(),
             Until: null
-        );
+        )
+        {
+            ToleranceEndsAt = blocker.Code == BlockerCode.WithinTolerance ? FindToleranceEnd(request) : null,
+        };
         await cluster.SignalAsync(client, ClusterOperations.Refuse, block, cancellationToken);
+    }
+
+    private DateTimeOffset? FindToleranceEnd(RecoveryRequest request)
+    {
+        var policy = Policies.ForGate(options, cluster.Topology, isWithoutStore: false);
+        return request.Outage is { } outage ? time.GetUtcNow() + policy.ToleranceFor(outage) - outage.Duration : null;
     }
 }

@@ -21,4 +21,7 @@ public sealed record BlockedRecovery(
 {
     /// <summary>The reason as one word; null where only the sentence tells.</summary>
     public HoldCause? Cause { get; init; }
+
+    /// <summary>When the primary's tolerance ends (UTC), for display only; null if it was refused for another reason.</summary>
+    public DateTimeOffset? ToleranceEndsAt { get; init; }
 }

@@ -616,6 +616,14 @@ export interface components {
             /** @description What was said when it was read: what is ignored, unknown or doubtful. */
             notes: components["schemas"]["ConfigurationNote"][];
         };
+        /** @description How long a primary that does not respond keeps its role. */
+        CountdownView: {
+            /**
+             * Format: double
+             * @description Until the earliest automatic failover; null if no failover waits for time to pass.
+             */
+            remainingSeconds: null | number;
+        };
         /** @description What a plan would lose. */
         DataLoss: {
             /** @description What the cluster's replication promises at all. */
@@ -2629,6 +2637,24 @@ export interface components {
             port: number;
             /** @description Its servers, as host:port. */
             servers: string[];
+        };
+        /**
+         * @description Whether a router follows its cluster.
+         * @enum {string}
+         */
+        RouterState: "following" | "updating" | "faulty" | "noWriter";
+        /** @description A router that serves a cluster, as it was last read. */
+        RouterView: {
+            /** @description Its product and the address of its administrative interface. */
+            name: string;
+            /** @description Whether it follows the cluster. */
+            state: components["schemas"]["RouterState"];
+            /** @description The server that it is to send writes to. */
+            primary: components["schemas"]["InstanceKey"];
+            /** @description What is wrong with it; null for nothing. */
+            problem: null | string;
+            /** @description What in its setup could do harm in a change of primary; null for nothing. */
+            warning: null | string;
         };
         /** @description The settings of a replica at one probe. */
         SeenSettings: {
