@@ -159,6 +159,9 @@ public sealed partial class DetailTests(Chromium chromium)
         await page.GotoAsync("/ui/status");
         var rows = page.Locator("tr[data-agent]");
         await Assertions.Expect(rows).ToHaveCountAsync(2, new() { Timeout = 60_000 });
+        await Assertions.Expect(page.Locator("main h2").Nth(0)).ToHaveTextAsync("Managers");
+        await Assertions.Expect(page.Locator("main h2").Nth(1)).ToHaveTextAsync("Agents");
+        await Assertions.Expect(page.Locator("tr[data-manager]")).ToContainTextAsync("running");
         await Assertions.Expect(rows.First).ToContainTextAsync("lost");
         await Assertions.Expect(rows.First).ToContainTextAsync("10.0.0.12:15000");
         await Assertions.Expect(rows.Last).ToContainTextAsync("live");

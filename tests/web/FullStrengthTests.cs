@@ -22,7 +22,7 @@ public sealed class FullStrengthTests(Chromium chromium)
         var dialog = visit.Page.GetByRole(AriaRole.Dialog);
 
         await visit.OpenAsync(page);
-        await visit.Button("Add or rebuild").ClickAsync();
+        await visit.ChooseActionAsync("Add or rebuild");
         await RunAsync(lab, dialog, "Save lost transactions", 0);
         var export = Assert.Single(Directory.GetDirectories(Path.Combine(lab.Folder(0), "agent", "exports")));
         await Assertions.Expect(dialog).ToContainTextAsync(export);
@@ -32,7 +32,7 @@ public sealed class FullStrengthTests(Chromium chromium)
         await lab.WaitForMembersAsync(4);
         await lab.WaitForRestartPlanAsync();
         await visit.OpenAsync(page);
-        await visit.Button("Rolling restart").ClickAsync();
+        await visit.ChooseActionAsync("Rolling restart");
         await visit.Button("Restart all servers").ClickAsync();
         await Assertions.Expect(dialog).ToContainTextAsync("The last rolling restart", new() { Timeout = 300_000 });
         await Assertions.Expect(dialog).ToContainTextAsync("succeeded");

@@ -43,7 +43,7 @@ public sealed class LiveTests(Chromium chromium)
         await Assertions
             .Expect(page.Locator("[data-step=rejoin-old-primary][data-state=done]"))
             .ToBeVisibleAsync(Patiently);
-        await visit.PictureAsync("live-recovery");
+        await visit.PictureAsync("manual-recovery");
 
         await visit.Button("Acknowledge").ClickAsync();
         await page.GetByRole(AriaRole.Textbox, new PageGetByRoleOptions { Name = "Comment" })
@@ -133,7 +133,7 @@ public sealed class LiveTests(Chromium chromium)
         await Assertions.Expect(Node(page, fleet.Key(2))).ToHaveAttributeAsync("data-health", "muted");
 
         await page.GotoAsync(
-            $"/ui/clusters/{fleet.ClusterId}/plan?takeover={Uri.EscapeDataString(fleet.Key(1).ToString())}"
+            $"/ui/clusters/{fleet.ClusterId}/plan?switchover={Uri.EscapeDataString(fleet.Key(1).ToString())}"
         );
         var hand = visit.Button("Switch over");
         await Assertions.Expect(hand).ToBeDisabledAsync();

@@ -1,5 +1,4 @@
 using Ham4Db.Core.Analysis;
-using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
@@ -19,7 +18,7 @@ public sealed class NightTests(Chromium chromium)
     public async Task The_cluster_page_shows_the_reasons_for_the_verdict_and_runs_the_check()
     {
         await using var fleet = await StillFleet.StartAsync();
-        await fleet.AddAsync("shop", "shop", 4, change: Broken);
+        await fleet.AddAsync("shop", "shop", 4, change: StillFleet.WithDeadPrimary);
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync("clusters/shop");
 
@@ -27,7 +26,7 @@ public sealed class NightTests(Chromium chromium)
         await Assertions.Expect(visit.Page.Locator("[data-verdict=down]")).ToContainTextAsync("ham4db analysis shop");
         await visit.Page.Keyboard.PressAsync("Escape");
 
-        await visit.Button("Check").ClickAsync();
+        await visit.Button("Check failover").ClickAsync();
         await Assertions
             .Expect(visit.Page.Locator("[data-check=automatic][data-status=fail]"))
             .ToContainTextAsync("RecoverMasterClusterFilters");
@@ -44,7 +43,7 @@ public sealed class NightTests(Chromium chromium)
         );
         foreach (var alias in new[] { "shop", "billing" })
         {
-            await fleet.AddAsync(alias, alias, 4, change: Broken);
+            await fleet.AddAsync(alias, alias, 4, change: StillFleet.WithDeadPrimary);
         }
         await using var visit = await chromium.VisitAsync(fleet.Address);
         await visit.OpenAsync("");
@@ -141,8 +140,9 @@ public sealed class NightTests(Chromium chromium)
         await visit.PictureAsync("night-stale");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
         await visit.OpenAsync("");
-        await Assertions.Expect(Row(visit, "shop")).ToHaveAttributeAsync("data-state", "stale");
-        await Assertions.Expect(Row(visit, "shop")).Not.ToContainTextAsync("takes over");
+        await Assertions.Expect(Row(visit, "shop")).ToHaveAttributeAsync("data-state", "degraded");
+        await Assertions.Expect(Row(visit, "shop")).ToContainTextAsync("Not monitored since");
+        await Assertions.Expect(Row(visit, "shop")).Not.ToContainTextAsync("is promoted");
         Assert.Equal([], visit.Problems);
     }
 
@@ -202,7 +202,7 @@ public sealed class NightTests(Chromium chromium)
         );
         await visit.OpenAsync("clusters/shop");
         var (headline, servers) = (visit.Page.Locator(".headline"), visit.Page.Locator("#servers"));
-        await Assertions.Expect(headline).ToContainTextAsync("shop-db1.example.com:3306 takes over");
+        await Assertions.Expect(headline).ToContainTextAsync("shop-db1.example.com:3306 is promoted");
         var top = (await servers.BoundingBoxAsync())!.Y;
 
         var old = (await fleet.Store.Members.ListAsync("shop", Cancelled))[1].Key;
@@ -216,9 +216,9 @@ public sealed class NightTests(Chromium chromium)
                 ],
             }
         );
-        await Assertions.Expect(headline).ToHaveAttributeAsync("data-state", "manual");
-        await Assertions.Expect(headline).Not.ToContainTextAsync("takes over");
-        await fleet.AddAsync("shop", "shop", 30, 29, Broken);
+        await Assertions.Expect(headline).ToHaveAttributeAsync("data-state", "atRisk");
+        await Assertions.Expect(headline).Not.ToContainTextAsync("is promoted");
+        await fleet.AddAsync("shop", "shop", 30, 29, StillFleet.WithDeadPrimary);
         await Assertions.Expect(headline).ToContainTextAsync("29 replicas");
         await visit.Page.APIRequest.GetAsync("/api/disable-global-recoveries");
         foreach (var hold in new[] { "disabledGlobally", "disabledForCluster" })
@@ -251,24 +251,4 @@ public sealed class NightTests(Chromium chromium)
 
     private static ILocator Row(Visit visit, string alias) =>
         visit.Page.Locator(".cluster-row[data-state]").Filter(new LocatorFilterOptions { HasText = alias });
-
-    private static ClusterMember Broken(int index, ClusterMember member) =>
-        index == 0
-            ? member with
-            {
-                IsLastCheckValid = false,
-                LastCheckError = "Connection refused",
-            }
-            : member with
-            {
-                Snapshot = member.Snapshot with
-                {
-                    Replication = member.Snapshot.Replication! with
-                    {
-                        Receiver = ReplicationThreadState.Other,
-                        ReceiverErrorNumber = 2003,
-                        ReceiverError = "error connecting to source",
-                    },
-                },
-            };
 }

@@ -47,12 +47,10 @@ public sealed class OpenGaussTests(Chromium chromium)
         await Assertions
             .Expect(visit.Button("Start the server …"))
             .ToHaveAttributeAsync("aria-description", "It runs.");
-        await visit.Button("Re-clone …").ClickAsync();
-        await Assertions
-            .Expect(visit.Text($"The cluster of {members[1].Key} has no reachable primary"))
-            .ToBeVisibleAsync();
-        await Assertions.Expect(visit.Button("Re-clone")).ToBeDisabledAsync();
-        await visit.PictureAsync("opengauss-build");
+        await visit.Button("Change places with the standby above …").ClickAsync();
+        await Assertions.Expect(visit.Text($"No agent is registered for {members[1].Key}")).ToBeVisibleAsync();
+        await Assertions.Expect(visit.Button("Change places with the standby above")).ToBeDisabledAsync();
+        await visit.PictureAsync("opengauss-refused");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
 
         await visit.OpenAsync($"clusters/gauss?instance={Uri.EscapeDataString(members[3].Key.ToString())}");

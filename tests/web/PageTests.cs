@@ -28,7 +28,7 @@ public sealed class PageTests(Chromium chromium)
         "clusters/large",
         "clusters/shop/plan",
         "clusters/shop?instance=shop-db1.example.com%3A3306",
-        "clusters/shop/plan?takeover=auto",
+        "clusters/shop/plan?switchover=auto",
         "problems",
         "recoveries",
         "recoveries/" + Uid,
@@ -278,15 +278,11 @@ public sealed class PageTests(Chromium chromium)
         await using var fleet = await FillAsync();
         await using var visit = await chromium.VisitAsync(fleet.Address, o => o.Locale = "zh-CN");
         await OpenAsync(visit, "clusters/shop");
-        await Assertions
-            .Expect(visit.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "推演" }))
-            .ToBeVisibleAsync();
+        await Assertions.Expect(visit.Button("操作")).ToBeVisibleAsync();
         Assert.Equal("zh-CN", await visit.Page.EvaluateAsync<string>("document.documentElement.lang"));
         await visit.PictureAsync("clusters-shop-chinese");
-        await visit.Page.GetByLabel("语言").SelectOptionAsync("en");
-        await Assertions
-            .Expect(visit.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "What if" }))
-            .ToBeVisibleAsync();
+        await visit.ChooseLanguageAsync("en");
+        await Assertions.Expect(visit.Button("Actions")).ToBeVisibleAsync();
     }
 
     [Fact]
@@ -329,13 +325,13 @@ public sealed class PageTests(Chromium chromium)
         await visit.Page.Keyboard.PressAsync("Control+k");
         await visit
             .Page.GetByRole(AriaRole.Combobox, new PageGetByRoleOptions { Name = "Search" })
-            .FillAsync("make primary shop-db1.");
+            .FillAsync("switchover to shop-db1.");
         await Assertions.Expect(visit.Page.Locator("#hits").GetByRole(AriaRole.Option)).ToHaveCountAsync(1);
         await visit.PictureAsync("palette");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
         await visit.Page.Keyboard.PressAsync("Enter");
         await Assertions.Expect(visit.Button("Switch over")).ToBeDisabledAsync();
-        Assert.EndsWith("/plan?takeover=shop-db1.example.com%3A3306", visit.Page.Url, StringComparison.Ordinal);
+        Assert.EndsWith("/plan?switchover=shop-db1.example.com%3A3306", visit.Page.Url, StringComparison.Ordinal);
         Assert.Empty(await fleet.Store.Operations.ListAsync(Cancelled).ToListAsync(Cancelled));
         Assert.Equal([], visit.Problems);
     }

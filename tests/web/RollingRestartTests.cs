@@ -29,10 +29,11 @@ public sealed class RollingRestartTests(Chromium chromium)
         await visit.OpenAsync($"clusters/{fleet.ClusterId}");
         var dialog = visit.Page.GetByRole(AriaRole.Dialog);
 
-        await visit.Button("Rolling restart").ClickAsync();
+        await visit.ChooseActionAsync("Rolling restart");
         await Assertions.Expect(dialog).ToContainTextAsync($"Stop {fleet.Key(0)}");
         Assert.Empty(await Accessibility.CheckAsync(visit.Page));
         await visit.Button("Restart all servers").ClickAsync();
+        await Assertions.Expect(visit.Page.Locator("[data-operation=rolling-restart]")).ToContainTextAsync("Step");
 
         await Assertions.Expect(dialog).ToContainTextAsync("The last rolling restart", new() { Timeout = 300_000 });
         await Assertions.Expect(dialog).ToContainTextAsync("succeeded");

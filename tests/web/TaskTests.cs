@@ -11,7 +11,7 @@ public sealed class TaskTests(Chromium chromium)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_takeover_and_a_recovery_take_three_clicks_and_the_front_page_tells_of_them()
+    public async Task A_switchover_and_a_recovery_take_three_clicks_and_the_front_page_tells_of_them()
     {
         await using var fleet = await Fleet.StartAsync(
             new TopologyOptions(),
@@ -48,11 +48,11 @@ public sealed class TaskTests(Chromium chromium)
         await Assertions.Expect(page.GetByLabel("Data lost")).ToBeInViewportAsync();
         await visit.PictureAsync("task-recovery");
 
-        await page.GetByLabel("Language").SelectOptionAsync("zh-CN");
+        await visit.ChooseLanguageAsync("zh-CN");
         await Assertions.Expect(page.Locator("[data-step=promote]").First).ToContainTextAsync("可写");
         await visit.PictureAsync("task-recovery-chinese");
         Assert.DoesNotMatch("[a-z]{2,} [a-z]{2,} [a-z]{2,}", await page.Locator("main").InnerTextAsync());
-        await page.GetByLabel("语言").SelectOptionAsync("en");
+        await visit.ChooseLanguageAsync("en");
 
         await visit.OpenAsync("");
         await ClickAsync(failover.GetByRole(AriaRole.Button));

@@ -157,6 +157,27 @@ internal sealed class StillFleet : IAsyncDisposable
         );
     }
 
+    /// <summary>A change for <see cref="AddAsync"/>: the primary refuses connections, and its replicas have noticed.</summary>
+    public static ClusterMember WithDeadPrimary(int index, ClusterMember member) =>
+        index == 0
+            ? member with
+            {
+                IsLastCheckValid = false,
+                LastCheckError = "Connection refused",
+            }
+            : member with
+            {
+                Snapshot = member.Snapshot with
+                {
+                    Replication = member.Snapshot.Replication! with
+                    {
+                        Receiver = ReplicationThreadState.Other,
+                        ReceiverErrorNumber = 2003,
+                        ReceiverError = "error connecting to source",
+                    },
+                },
+            };
+
     /// <summary>Changes the decisions about a cluster.</summary>
     public async Task DecideAsync(string cluster, Func<ClusterState, ClusterState> change)
     {

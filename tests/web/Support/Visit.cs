@@ -57,6 +57,22 @@ internal sealed class Visit : IAsyncDisposable
     public ILocator Text(string text, bool exact = false) =>
         Page.GetByText(text, new PageGetByTextOptions { Exact = exact });
 
+    /// <summary>Chooses an entry of a cluster's Actions menu.</summary>
+    public async Task ChooseActionAsync(string name)
+    {
+        await Button("Actions").ClickAsync();
+        await Page.GetByRole(AriaRole.Menuitem, new PageGetByRoleOptions { Name = name }).ClickAsync();
+    }
+
+    /// <summary>Changes the language in the header's preferences, whichever language they are in now.</summary>
+    public async Task ChooseLanguageAsync(string language)
+    {
+        await Page.Locator("header button[aria-haspopup]").ClickAsync();
+        await Page.Locator("select:has([value=zh-CN])").SelectOptionAsync(language);
+        await Page.Locator("header button[aria-haspopup]").ClickAsync();
+        await Assertions.Expect(Page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
+    }
+
     /// <summary>Opens a page and waits until it shows what it is about.</summary>
     public async Task OpenAsync(string address)
     {

@@ -12,6 +12,7 @@ const whole: Affected[] = [[]];
 export function affectedBy(event: string, data: EventData): Affected[] {
   const cluster: Affected[] = data.clusterId ? [['cluster', data.clusterId]] : [['cluster']];
   const run: Affected[] = data.uid ? [['operation', data.uid], ['recovery', data.uid]] : [];
+  const verdict: Affected[] = [['clusters'], ['analysis'], ['problem-instances'], ['plan', data.clusterId]];
   switch (event) {
     case 'reset':
       return whole;
@@ -20,10 +21,11 @@ export function affectedBy(event: string, data: EventData): Affected[] {
     case 'instances':
       return [...cluster, ['problem-instances']];
     case 'cluster':
+      return [...cluster, ...verdict, ['routers', data.clusterId], ['agents', data.clusterId]];
     case 'decisions':
-      return [...cluster, ['clusters'], ['analysis'], ['problem-instances'], ['plan', data.clusterId]];
+      return [...cluster, ...verdict, ['rebuilds', data.clusterId]];
     case 'recovery':
-      return [...cluster, ...run, ['clusters'], ['recoveries']];
+      return [...cluster, ...run, ['clusters'], ['recoveries'], ['routers', data.clusterId]];
     case 'operation':
       return [...cluster, ...run, ['operations']];
     case 'step':
@@ -33,7 +35,8 @@ export function affectedBy(event: string, data: EventData): Affected[] {
     case 'settings':
       return [['settings'], ['cluster'], ['clusters']];
     case 'audit':
-      return [['audit']];
+      // Rolling restarts and setups have no events of their own, but their start is audited.
+      return [['audit'], data.clusterId ? ['rolling-restart', data.clusterId] : ['setup']];
     case 'tag':
       return [['tags']];
     default:

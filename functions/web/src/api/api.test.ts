@@ -22,6 +22,10 @@ describe('createParser', () => {
 describe('affectedBy', () => {
   it('reads one cluster again where one changed', () => expect(affectedBy('instances', { clusterId: 'c1' })).toEqual([['cluster', 'c1'], ['problem-instances']]));
   it('reads nothing of clusters for a step', () => expect(affectedBy('step', { clusterId: 'c1', uid: 'u' })).toEqual([['operation', 'u'], ['recovery', 'u']]));
+  it('finds a rolling restart or a setup that was started elsewhere', () => {
+    expect(affectedBy('audit', { clusterId: 'c1' })).toContainEqual(['rolling-restart', 'c1']);
+    expect(affectedBy('audit', { clusterId: '' })).toContainEqual(['setup']);
+  });
   it('reads everything after a gap', () => expect(affectedBy('reset', {})).toEqual([[]]));
   it('reads nothing for what it does not know', () => expect(affectedBy('something-new', {})).toEqual([]));
 });

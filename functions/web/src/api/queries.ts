@@ -1,6 +1,6 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { dryRun, get, getPage } from './client';
-import { keyText } from './key';
+import { keyText, sameKey } from './key';
 import { paths, query } from './paths';
 import type * as T from './types';
 
@@ -18,8 +18,18 @@ export const useCluster = (id: string) =>
 export const useCheck = (id: string) =>
   useQuery({ queryKey: ['check', id], queryFn: ({ signal }) => get<T.CheckView>(paths.cluster(id, '/check'), signal), staleTime: Infinity, gcTime: 0, retry: false });
 
-export const useRollingRestart = (path: string) =>
-  useQuery({ queryKey: ['rolling-restart', path], queryFn: ({ signal }) => get<T.RollingRestartView>(path, signal), refetchInterval: ({ state }) => (state.data ? 1000 : false), gcTime: 0, retry: false });
+// An event reports the start of long work, but not all of its progress.
+const whileRunning = 1000;
+
+/** The latest rolling restart; an error if there has been none. */
+export const useRollingRestart = (id: string) =>
+  useQuery({
+    queryKey: ['rolling-restart', id],
+    queryFn: ({ signal }) => get<T.RollingRestartView>(paths.cluster(id, '/rolling-restart'), signal),
+    refetchInterval: ({ state }) => (state.data?.state === 'running' ? whileRunning : unasked),
+    gcTime: 0,
+    retry: false,
+  });
 
 export const useRollingRestartPlan = (path: string) =>
   useQuery({ queryKey: ['rolling-restart-plan', path], queryFn: ({ signal }) => dryRun<T.RollingRestartView>(path, {}, signal), gcTime: 0, retry: false });
@@ -28,7 +38,30 @@ export const useDesiredState = (id: string) =>
   useQuery({ queryKey: ['desired', id], queryFn: ({ signal }) => get<T.DesiredStateView>(paths.cluster(id, '/desired'), signal), refetchInterval: 2000, gcTime: 0 });
 
 export const useRebuilds = (id: string) =>
-  useQuery({ queryKey: ['rebuilds', id], queryFn: ({ signal }) => get<T.RebuildRecord[]>(paths.cluster(id, '/rebuilds'), signal), refetchInterval: 1000, gcTime: 0 });
+  useQuery({
+    queryKey: ['rebuilds', id],
+    queryFn: ({ signal }) => get<T.RebuildRecord[]>(paths.cluster(id, '/rebuilds'), signal),
+    refetchInterval: ({ state }) => (state.data?.some((rebuild) => rebuild.phase !== 'ended') ? whileRunning : unasked),
+    gcTime: 0,
+  });
+
+export const useRouters = (id: string) =>
+  useQuery({ queryKey: ['routers', id], queryFn: ({ signal }) => get<T.RouterView[]>(paths.cluster(id, '/routers'), signal), refetchInterval: 5_000 });
+
+/** When a failover can start, by the browser's clock, which may differ from the service's; null if none is counted down to. */
+export function useFailoverCountdown({ cluster, members }: T.ClusterDetail): number | null {
+  const isSilent = !cluster.isRecovering && members.some((member) => sameKey(member.key, cluster.primary) && !member.freshness.isLastCheckValid);
+  const { data, dataUpdatedAt, isError } = useQuery({
+    // Without the flag, the next outage would begin with the last response of this one.
+    queryKey: ['failover-countdown', cluster.clusterId, isSilent],
+    queryFn: ({ signal }) => get<T.CountdownView>(paths.cluster(cluster.clusterId, '/failover-countdown'), signal),
+    enabled: isSilent,
+    refetchInterval: whileRunning,
+    gcTime: 0,
+    retry: false,
+  });
+  return data?.remainingSeconds && !isError ? dataUpdatedAt + data.remainingSeconds * 1000 : null;
+}
 
 export const useFailedSeeds = () =>
   useQuery({ queryKey: ['failed-seeds'], queryFn: ({ signal }) => get<T.FailedSeed[]>('/failed-seeds', signal), refetchInterval: 4 * unasked, retry: false });
@@ -57,7 +90,11 @@ export const useClusterTags = (id: string) =>
 
 const byAddress = (tagged: T.TaggedView[]): ReadonlyMap<string, T.TagView[]> => new Map(tagged.map((one) => [keyText(one.instance), one.tags]));
 
-export const useAgents = () => useQuery({ queryKey: ['agents'], queryFn: ({ signal }) => get<T.AgentView[]>('/agents', signal), refetchInterval: 10_000 });
+/** The agents of one cluster, or all. */
+export const useAgents = (cluster?: string) =>
+  useQuery({ queryKey: ['agents', cluster], queryFn: ({ signal }) => get<T.AgentView[]>(`/agents${query({ cluster })}`, signal), refetchInterval: 10_000 });
+
+export const useManagers = () => useQuery({ queryKey: ['managers'], queryFn: ({ signal }) => get<T.ManagerStateView[]>('/managers', signal), refetchInterval: 5_000 });
 
 export const useMeasurements = (key: T.InstanceKey) =>
   useQuery({ queryKey: ['measurements', keyText(key)], queryFn: ({ signal }) => get<T.MeasurementsView>(paths.instance(key, '/measurements'), signal), refetchInterval: 60_000 });

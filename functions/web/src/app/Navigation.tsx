@@ -2,9 +2,9 @@ import { Badge } from '@mantine/core';
 import { useMemo } from 'react';
 import { Link, useLocation } from 'wouter';
 import { useFindings } from '../api/queries';
-import { isWarning } from '../clusters/state';
 import { useT } from '../i18n/I18n';
 import type { MessageName } from '../i18n/en';
+import { isWarning } from '../problems/causes';
 
 const pages: [string, MessageName][] = [
   ['/', 'nav.clusters'],

@@ -7,6 +7,7 @@ import { useT } from '../i18n/I18n';
 import { Banner } from './Banner';
 import { Choices } from './Choices';
 import { Navigation } from './Navigation';
+import { Preferences } from './Preferences';
 import { WhoAmI } from './WhoAmI';
 
 export function Shell({ children }: { children: ReactNode }) {
@@ -19,13 +20,13 @@ export function Shell({ children }: { children: ReactNode }) {
       <AppShell.Header px="md">
         <Group h="100%" wrap="nowrap" justify="space-between" gap="sm">
           <Group wrap="nowrap" gap="md">
-            <Burger className="narrow-only" size="sm" opened={isOpen} onClick={menu.toggle} aria-label={t('nav.menu')} />
+            <Burger className="short-header" size="sm" opened={isOpen} onClick={menu.toggle} aria-label={t('nav.menu')} />
             <Link href="/" className="nav-link"><Group gap={8} wrap="nowrap"><img src="./icon.svg" width={24} height={24} alt="" /><Title order={2} size="h4" component="span">{t('app.title')}</Title></Group></Link>
-            <Group component="nav" aria-label={t('nav.main')} gap={4} wrap="nowrap" className="wide-only"><Navigation /></Group>
+            <Group component="nav" aria-label={t('nav.main')} gap={4} wrap="nowrap" className="full-header"><Navigation /></Group>
           </Group>
           <Group wrap="nowrap" gap="xs">
             <SearchBox />
-            <Group gap="xs" wrap="nowrap" className="wide-only"><Choices /><WhoAmI /></Group>
+            <Preferences />
           </Group>
         </Group>
       </AppShell.Header>

@@ -16,7 +16,7 @@ export function ClusterPage({ id }: { id: string }) {
       {(detail) => {
         // Somebody came by a name, which may be another cluster's tomorrow; what is shared is the id.
         if (detail.cluster.clusterId !== id) return query.isPlaceholderData ? null : <Redirect replace to={`/clusters/${encodeURIComponent(detail.cluster.clusterId)}${location.search}`} />;
-        return <ClusterView detail={detail} />;
+        return <ClusterView key={id} detail={detail} />;
       }}
     </Loaded>
   );

@@ -2,10 +2,9 @@ import { Handle, Position, useStore, type Node, type NodeProps } from '@xyflow/r
 import { memo, use } from 'react';
 import { keyText } from '../api/key';
 import type { InstanceView, TagView } from '../api/types';
-import { duration } from '../common/time';
 import { useT, type Translate } from '../i18n/I18n';
 import { NodeActionsContext } from './actions';
-import { describe, healthOf, marksOf } from './marks';
+import { describe, healthOf, lagText, marksOf, roleText } from './marks';
 
 export type InstanceNodeType = Node<{ instance: InstanceView; name: string; color: string | undefined; drop: 'ok' | 'no' | null; isChosen: boolean; isSelected: boolean; tags: TagView[] | undefined }, 'instance'>;
 
@@ -37,13 +36,12 @@ export const InstanceNode = memo(function InstanceNode({ data: { instance, name:
       {isFar ? <span className="instance-far"><bdi className="instance-name">{name}</bdi></span> : (
         <span className="instance-body">
           <span className="instance-top">
-            {role === 'primary' && <span aria-hidden className="crown">★</span>}
             <bdi className="instance-name" title={`${name} ${id}`}>{name}</bdi>
-            {isSelected && <span aria-hidden className="instance-tick">✓</span>}
+            {isSelected && <span aria-hidden className="instance-chosen">{t('plan.chosen')}</span>}
           </span>
           <Facts instance={instance} t={t} />
           <span className="instance-marks">
-            {marksOf(instance, t).map((mark) => <span key={mark.symbol + mark.text} className="mark" data-color={mark.color} title={mark.text}>{mark.symbol}</span>)}
+            {marksOf(instance, t).map((mark) => <span key={mark.text} className="mark" data-color={mark.color} title={mark.text}>{mark.label}</span>)}
             {tags?.map((tag) => <bdi key={tag.name} className="mark tag" title={`${tag.name}=${tag.value}`}>{tag.value ? `${tag.name}=${tag.value}` : tag.name}</bdi>)}
           </span>
         </span>
@@ -53,14 +51,15 @@ export const InstanceNode = memo(function InstanceNode({ data: { instance, name:
   );
 });
 
-function Facts({ instance: { snapshot, role }, t }: { instance: InstanceView; t: Translate }) {
-  const lag = snapshot.lagSeconds;
+function Facts({ instance, t }: { instance: InstanceView; t: Translate }) {
+  const { snapshot } = instance;
+  const lag = lagText(instance);
   return (
     <span className="instance-facts">
-      <span className="instance-role">{t(`role.${role}`)}</span>
+      <span className="instance-role">{roleText(instance, t)}</span>
       <bdi className="instance-version" title={snapshot.version}>{snapshot.version.split('-')[0]}</bdi>
       {snapshot.dataCenter && <bdi className="instance-version" title={snapshot.dataCenter}>{snapshot.dataCenter}</bdi>}
-      {lag !== null && role !== 'primary' && <span data-late={lag > 10 || undefined} className="instance-lag">{duration(lag * 1000).replace('0 ms', '0 s')}</span>}
+      {lag && <span data-late={instance.problems.includes('replication_lag') || undefined} className="instance-lag">{t('mark.lag', { time: lag })}</span>}
     </span>
   );
 }

@@ -15,7 +15,7 @@ export function ProtectionButton({ detail }: { detail: ClusterDetail }) {
   const label = t(protection.isProtected ? 'protection.yes' : 'protection.no');
   return (
     <>
-      <Button size="compact-xs" radius="xl" flex="none" color="green" variant={protection.isProtected ? 'light' : 'default'} onClick={() => show('details')}>{label}</Button>
+      <Button size="compact-sm" px="sm" radius="xl" flex="none" color="green" variant={protection.isProtected ? 'light' : 'default'} onClick={() => show('details')}>{label}</Button>
       {shown === 'details' && (
         <Dialog size="xl" title={label} onClose={() => show(null)}>
           <Protection protection={protection} />

@@ -5,6 +5,7 @@ import { useRollingRestart, useRollingRestartPlan } from '../api/queries';
 import type { RollingRestartView } from '../api/types';
 import { ActionButton } from '../common/ActionButton';
 import { Dialog } from '../common/Dialog';
+import { Done } from '../common/Done';
 import { ErrorNotice } from '../common/ErrorNotice';
 import { Loaded } from '../common/Loaded';
 import { Name } from '../common/Name';
@@ -18,7 +19,7 @@ const colors = { planned: 'gray', running: 'blue', succeeded: 'green', failed: '
 export function RollingRestartDialog({ clusterId, onClose }: { clusterId: string; onClose: () => void }) {
   const t = useT();
   const path = paths.cluster(clusterId, '/rolling-restart');
-  const latest = useRollingRestart(path).data;
+  const latest = useRollingRestart(clusterId).data;
   return (
     <Dialog size="lg" title={t('rolling.title')} onClose={onClose}>
       <Stack>
@@ -45,7 +46,7 @@ function Steps({ restart, path }: { restart: RollingRestartView; path: string })
       <List type="ordered" size="sm">
         {restart.steps.map((step, index) => (
           <List.Item key={index} fw={isRunning && index === restart.completed ? 700 : undefined}>
-            <Name text={t(`rolling.${step.action}`, { name: keyText(step.instance) })} />{index < restart.completed && ' ✓'}
+            <Name text={t(`rolling.${step.action}`, { name: keyText(step.instance) })} />{index < restart.completed && <Done />}
           </List.Item>
         ))}
       </List>

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { compact } from './compact';
 import { judgeDrop } from './drop';
-import { member } from './fixture';
+import { english, member } from './fixture';
 import { chosenOf, judgeGroup } from './group';
 import { layout, nodeHeight, nodeWidth, zoomFor } from './layout';
-import { healthOf } from './marks';
+import { healthOf, lagText, marksOf, roleText } from './marks';
 import { shortNames } from './names';
 import { buildForest, descendants, type TreeNode } from './tree';
 
@@ -63,6 +63,26 @@ describe('healthOf', () => {
     [member('a', 'b'), 'ok'], [member('a', 'b', { valid: false }), 'error'], [member('a', 'b', { running: false }), 'error'], [member('a', 'b', { problems: ['lag'] }), 'warning'],
     [{ ...member('a', 'b', { valid: false }), downtime: { owner: '', reason: '', beginsAt: '', endsAt: '' } }, 'muted'],
   ])('%#', (instance, expected) => expect(healthOf(instance)).toBe(expected));
+});
+
+describe('marksOf', () => {
+  const labels = (instance: ReturnType<typeof member>) => marksOf(instance, english.t).map((mark) => mark.label);
+
+  it('uses words, and names problems first', () => {
+    expect(labels(member('a', null))).toEqual(['writable', '2 replicas acknowledge']);
+    expect(labels(member('b', 'a', { running: false }))).toEqual(['not replicating', 'read-only', 'acknowledges commits']);
+  });
+
+  it('repeats nothing that an unreachable server last reported', () => {
+    const replica = member('b', 'a', { valid: false });
+    expect([labels(replica), lagText(replica)]).toEqual([['unreachable'], null]);
+  });
+
+  it('does not excuse a former primary that is powered off', () => {
+    const downtime = { owner: 'ham4db', reason: 'lost-in-recovery', beginsAt: '', endsAt: '' };
+    const former = { ...member('a', null, { role: 'detached', valid: false }), isDemoted: true, downtime };
+    expect([roleText(former, english.t), labels(former), healthOf(former)]).toEqual(['former primary', ['unreachable', 'not rejoined'], 'error']);
+  });
 });
 
 describe('shortNames', () => {

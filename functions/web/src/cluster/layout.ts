@@ -10,10 +10,10 @@ export interface Placed {
   isBehind?: boolean;
 }
 
-export const nodeWidth = 250;
-export const nodeHeight = 84;
-const columnWidth = nodeWidth + 90;
-const rowHeight = nodeHeight + 20;
+export const nodeWidth = 260;
+export const nodeHeight = 96;
+const columnWidth = nodeWidth + 60;
+const rowHeight = nodeHeight + 16;
 const cellWidth = nodeWidth + 24;
 // As many replicas of one source stand below each other; more of them stand in a field.
 const manyLeaves = 12;

@@ -6,9 +6,12 @@ import type { Say } from '../i18n/service/sentences';
 
 export type Health = 'ok' | 'warning' | 'error' | 'muted';
 
-/** How an instance is, for its colour. Downtime mutes: somebody expects the trouble. */
+// As in the service's verdict, the downtime that a recovery sets excuses nothing.
+const plannedDowntime = ({ downtime }: InstanceView) => (downtime?.reason === 'lost-in-recovery' ? null : downtime);
+
+/** The color of an instance. A planned downtime mutes it, because its problems are expected. */
 export function healthOf(i: InstanceView): Health {
-  if (i.downtime) return 'muted';
+  if (plannedDowntime(i)) return 'muted';
   if (!i.freshness.isLastCheckValid) return 'error';
   const replication = i.snapshot.replication;
   if (replication && !replication.isRunning && i.role !== 'primary') return 'error';
@@ -16,41 +19,72 @@ export function healthOf(i: InstanceView): Health {
   return 'ok';
 }
 
+export const roleText = (i: InstanceView, t: Translate): string => t(i.isDemoted && i.role !== 'primary' ? 'role.former' : `role.${i.role}`);
+
+/** The lag of a reachable replica; null for any other instance. */
+export function lagText({ snapshot: { lagSeconds }, role, freshness }: InstanceView): string | null {
+  if (lagSeconds === null || role === 'primary' || !freshness.isLastCheckValid) return null;
+  return lagSeconds < 10 ? `${lagSeconds} s` : duration(lagSeconds * 1000);
+}
+
 export interface Mark {
-  symbol: string;
+  /** A word or two. */
+  label: string;
+  /** The same in full. */
   text: string;
   color?: string;
 }
 
-/** The small signs of an instance, each with what it means. */
+const mark = (label: string, text = label, color?: string): Mark => ({ label, text, color });
+
+/** What there is to know about an instance, problems first. */
 export function marksOf(i: InstanceView, t: Translate, say: Say = (text) => text): Mark[] {
-  const s = i.snapshot;
+  if (i.freshness.isLastCheckValid) return [...problemsOf(i, t), ...decisionsOf(i, t), ...settingsOf(i, t)];
+  // What an unreachable server last reported may no longer hold.
+  const unreachable = mark(t('mark.unreachable'), `${t('mark.unreachable')}: ${say(i.lastCheckError)}`, 'red');
+  return [unreachable, ...decisionsOf(i, t)];
+}
+
+function problemsOf({ snapshot: { replication, condition }, role }: InstanceView, t: Translate): Mark[] {
   const marks: Mark[] = [];
-  const add = (symbol: string, text: string, color?: string) => marks.push(color ? { symbol, text, color } : { symbol, text });
-  if (!i.freshness.isLastCheckValid) add('✕', `${t('mark.unreachable')}: ${say(i.lastCheckError)}`, 'red');
-  if (s.replication && !s.replication.isRunning && i.role !== 'primary') add('▮▮', `${t('mark.notReplicating')} ${s.replication.receiverError} ${s.replication.applierError}`.trim(), 'red');
-  // The last known mode of an unreachable server may no longer hold.
-  if (i.freshness.isLastCheckValid && s.isReadOnly) add('RO', t('mark.readOnly'));
-  else if (i.freshness.isLastCheckValid) add('RW', t('mark.writable'), i.role === 'primary' || i.role === 'coPrimary' ? 'blue' : 'orange');
-  const c = s.condition;
-  if (c?.managedBy) add('⚙', t('mark.managedBy', { manager: c.managedBy }), 'gray');
-  if (c?.isCascade) add('⇊', t('mark.cascade'));
-  if (c && c.state !== 'normal') add('⚑', c.words || t('unknown'), c.state === 'needsRepair' ? 'red' : c.state === 'changing' ? 'gray' : 'orange');
-  if (s.semiSync.sourceActive) add(`◉${s.semiSync.connectedReplicas}`, t('mark.semiSyncSource', { n: s.semiSync.connectedReplicas }));
-  if (s.semiSync.replicaActive) add('◎', t('mark.semiSyncReplica'));
-  if (i.errantGtidSet) add('⚠ GTID', t('mark.errant', { set: i.errantGtidSet }), 'red');
-  if (i.isDemoted) add('⤓', t('mark.demoted'), 'orange');
-  if (i.downtime) add('☾', t('mark.downtime', { until: clockText(i.downtime.endsAt), owner: i.downtime.owner, reason: i.downtime.reason }), 'gray');
-  if (i.maintenance) add('⚒', t('mark.maintenance', { owner: i.maintenance.owner, reason: i.maintenance.reason }), 'gray');
-  if (i.promotionRule !== 'neutral') add(i.promotionRule.startsWith('m') && i.promotionRule !== 'must' ? '⊘' : i.promotionRule === 'preferNot' ? '▽' : '△', t('mark.rule', { rule: t(`rule.${i.promotionRule}`) }));
-  if (s.replication?.hasFilters) add('⊂', t('mark.filters'), 'orange');
-  if (s.replication && s.replication.delaySeconds > 0) add('◷', t('mark.delay', { time: duration(s.replication.delaySeconds * 1000) }));
-  if (!s.logReplicaUpdates && i.role !== 'primary') add('∅', t('mark.noLogUpdates'));
+  if (replication && !replication.isRunning && role !== 'primary') {
+    marks.push(mark(t('mark.notReplicating'), `${t('mark.notReplicating')} ${replication.receiverError} ${replication.applierError}`.trim(), 'red'));
+  }
+  if (condition && condition.state !== 'normal') {
+    const color = condition.state === 'needsRepair' ? 'red' : condition.state === 'changing' ? 'gray' : 'orange';
+    marks.push(mark(t(`label.state.${condition.state}`), condition.words || t('unknown'), color));
+  }
   return marks;
 }
 
-/** All of it in one sentence, for who cannot see the picture. */
+function decisionsOf(i: InstanceView, t: Translate): Mark[] {
+  const marks: Mark[] = [];
+  const downtime = plannedDowntime(i);
+  if (i.errantGtidSet) marks.push(mark(t('problem.errant_gtid'), t('mark.errant', { set: i.errantGtidSet }), 'red'));
+  if (i.isDemoted) marks.push(mark(t('label.demoted'), t('mark.demoted'), 'orange'));
+  if (downtime) marks.push(mark(t('problems.downtimed'), t('mark.downtime', { until: clockText(downtime.endsAt), owner: downtime.owner, reason: downtime.reason }), 'gray'));
+  if (i.maintenance) marks.push(mark(t('label.maintenance'), t('mark.maintenance', { owner: i.maintenance.owner, reason: i.maintenance.reason }), 'gray'));
+  if (i.promotionRule !== 'neutral') marks.push(mark(t('mark.rule', { rule: t(`rule.${i.promotionRule}`) })));
+  return marks;
+}
+
+function settingsOf({ snapshot, role }: InstanceView, t: Translate): Mark[] {
+  const { condition, semiSync, replication } = snapshot;
+  const isPrimary = role === 'primary' || role === 'coPrimary';
+  const marks = [snapshot.isReadOnly ? mark(t('mark.readOnly')) : mark(t('mark.writable'), undefined, isPrimary ? 'blue' : 'orange')];
+  const acknowledgers = { n: semiSync.connectedReplicas };
+  if (condition?.managedBy) marks.push(mark(t('label.managed'), t('mark.managedBy', { manager: condition.managedBy }), 'gray'));
+  if (condition?.isCascade) marks.push(mark(t('label.cascade'), t('mark.cascade')));
+  if (semiSync.sourceActive) marks.push(mark(t('label.acknowledgers', acknowledgers), t('mark.semiSyncSource', acknowledgers)));
+  if (semiSync.replicaActive) marks.push(mark(t('label.acknowledges'), t('mark.semiSyncReplica')));
+  if (replication?.hasFilters) marks.push(mark(t('label.filters'), t('mark.filters'), 'orange'));
+  if (replication && replication.delaySeconds > 0) marks.push(mark(t('mark.delay', { time: duration(replication.delaySeconds * 1000) })));
+  if (!snapshot.logReplicaUpdates && role !== 'primary') marks.push(mark(t('label.noLogUpdates'), t('mark.noLogUpdates')));
+  return marks;
+}
+
+/** All of it in one sentence, for screen readers. */
 export function describe(i: InstanceView, t: Translate): string {
-  const lag = i.snapshot.lagSeconds;
-  return [keyText(i.key), t(`role.${i.role}`), i.snapshot.version, i.snapshot.dataCenter, lag === null ? '' : t('mark.lag', { time: duration(lag * 1000) }), ...marksOf(i, t).map((m) => m.text)].filter(Boolean).join(', ');
+  const lag = lagText(i);
+  return [keyText(i.key), roleText(i, t), i.snapshot.version, i.snapshot.dataCenter, lag && t('mark.lag', { time: lag }), ...marksOf(i, t).map((m) => m.text)].filter(Boolean).join(', ');
 }

@@ -1,36 +1,35 @@
-import { Badge, Text, Tooltip } from '@mantine/core';
+import { Text, Tooltip } from '@mantine/core';
 import type { CSSProperties } from 'react';
 import { Link } from 'wouter';
 import { keyText } from '../api/key';
+import type { ClusterSummary } from '../api/types';
+import { HealthBadge } from '../common/HealthBadge';
 import { Name } from '../common/Name';
 import { engineNames } from '../common/engineNames';
 import { duration } from '../common/time';
 import { useI18n } from '../i18n/I18n';
-import { causeName, causesOf } from '../problems/causes';
 import { answerText, outlookText, successorOf } from './outlook';
-import { stateColor, type RankedCluster } from './state';
+import { reasonText } from './reason';
 
-export function ClusterRow({ ranked: { cluster, state }, index, style }: { ranked: RankedCluster; index: number; style: CSSProperties }) {
+export function ClusterRow({ cluster, index, style }: { cluster: ClusterSummary; index: number; style: CSSProperties }) {
   const i18n = useI18n();
   const { t } = i18n;
-  const [worst] = causesOf(cluster.findings);
-  const said = worst ? causeName(worst, t) : '';
+  const { state } = cluster.health;
+  const said = state === 'healthy' ? '' : reasonText(cluster, i18n);
   const answer = cluster.answers[0];
   const candidate = successorOf(cluster);
-  const next = answer && !cluster.isStale ? answerText(answer, i18n) : candidate ? t('outlook.takesOver', { candidate }) : outlookText(cluster, i18n);
+  const next = answer && !cluster.isStale ? answerText(answer, i18n) : candidate ? t('outlook.promoted', { candidate }) : outlookText(cluster, i18n);
   return (
     <div role="row" aria-rowindex={index + 2} className="cluster-row" data-state={state} style={style}>
       <div role="cell">
-        <Badge color={stateColor[state]} variant={state === 'healthy' ? 'light' : 'filled'} tt="none" fullWidth>
-          {t(`state.${state}`)}
-        </Badge>
+        <HealthBadge state={state} fullWidth />
       </div>
       <div role="cell" className="cluster-name">
         <Link className="link" href={`/clusters/${encodeURIComponent(cluster.clusterId)}`}>
           <Name text={cluster.alias} short />
         </Link>
         {said && (
-          <Text size="xs" c={state === 'broken' ? 'red' : 'dimmed'} title={said} className="short untrusted">
+          <Text size="xs" c={state === 'down' ? 'red' : 'dimmed'} title={said} className="short untrusted">
             {said}
           </Text>
         )}
@@ -39,10 +38,10 @@ export function ClusterRow({ ranked: { cluster, state }, index, style }: { ranke
         {cluster.primary ? <Name text={keyText(cluster.primary)} short /> : '–'}
         {cluster.primary && <Text size="xs" c="dimmed">{engineNames[cluster.primary.engine]}</Text>}
       </div>
-      <div role="cell" className="tabular">
+      <div role="cell" className="wide-only tabular">
         {cluster.instances}
         {cluster.instancesWithProblems > 0 && (
-          <Text size="xs" c="orange" className="wide-only">
+          <Text size="xs" c="orange">
             {t('clusters.problems', { n: cluster.instancesWithProblems })}
           </Text>
         )}
@@ -55,7 +54,7 @@ export function ClusterRow({ ranked: { cluster, state }, index, style }: { ranke
         <Text size="xs" c="dimmed">{t(cluster.protection.isProtected ? 'protection.yes' : 'protection.no')}</Text>
       </div>
       <div role="cell" className="wide-only">
-        <Text size="sm" lineClamp={2} c={answer ? (answer.hold || answer.reason ? 'red' : 'blue') : candidate ? undefined : 'grape'} title={next} className="untrusted">{next}</Text>
+        <Text size="sm" lineClamp={2} c={answer ? (answer.hold || answer.reason ? 'red' : 'blue') : candidate ? undefined : 'yellow'} title={next} className="untrusted">{next}</Text>
       </div>
     </div>
   );

@@ -11,7 +11,7 @@ import { Unacknowledged } from '../recovery/Unacknowledged';
 import { ShownSetup } from '../setup/ShownSetup';
 import { ClusterList } from './ClusterList';
 import { FailedSeeds } from './FailedSeeds';
-import { matches, rank } from './state';
+import { matches, needsAttention, rank } from './state';
 
 const FirstCluster = lazy(async () => ({ default: (await import('./FirstCluster')).FirstCluster }));
 
@@ -40,13 +40,17 @@ function Overview({ clusters }: { clusters: ClusterSummary[] }) {
     for (const m of members ?? []) byCluster.set(m.clusterId, `${byCluster.get(m.clusterId) ?? ''} ${keyText(m.key)} ${m.snapshot.instanceAlias}`);
     return byCluster;
   }, [members]);
-  const shown = useMemo(() => ranked.filter((r) => (only === '' || r.state !== 'healthy') && matches(r, words, [addresses.get(r.cluster.clusterId), t(`state.${r.state}`), ...r.cluster.findings.map((f) => findingText(f, t))].join(' '))), [ranked, only, words, addresses, t]);
+  const shown = useMemo(() => {
+    const more = (c: ClusterSummary) => [addresses.get(c.clusterId), t(`verdict.${c.health.state}`), ...c.findings.map((f) => findingText(f, t))].join(' ');
+    return ranked.filter((c) => (only === '' || needsAttention(c)) && matches(c, words, more(c)));
+  }, [ranked, only, words, addresses, t]);
   if (clusters.length === 0) return <FirstCluster />;
   const instances = clusters.reduce((sum, c) => sum + c.instances, 0);
-  const broken = ranked.filter((r) => r.state === 'broken' || r.state === 'recovering').length;
+  const unhealthy = clusters.filter(needsAttention).length;
+  const isAnyDown = ranked[0]?.health.state === 'down';
   return (
     <>
-      <Text c={broken > 0 ? 'red' : 'dimmed'} fw={broken > 0 ? 600 : 400}>{t('clusters.summary', { clusters: clusters.length, instances, broken })}</Text>
+      <Text c={isAnyDown ? 'red' : 'dimmed'} fw={isAnyDown ? 600 : 400}>{t('clusters.summary', { clusters: clusters.length, instances, unhealthy })}</Text>
       <Unacknowledged />
       <Group>
         <TextInput type="search" flex={1} maw={480} miw={200} placeholder={t('clusters.filter')} aria-label={t('list.filter')} value={filter} onChange={(e) => setFilter(e.currentTarget.value)} />

@@ -1,7 +1,9 @@
 import { keyText } from '../api/key';
 import type { AnswerView, ClusterSummary, HoldView } from '../api/types';
 import type { I18n } from '../i18n/I18n';
-import { blockerOf } from './state';
+
+/** What would forbid a failover, even a manual one. */
+export const blockerOf = (cluster: ClusterSummary) => cluster.outlook?.blockers.find((b) => b.code !== 'not-automatic');
 
 export function holdText({ cause, until, advice }: HoldView, { t, say, clock }: I18n): string {
   if (cause === 'configuration') return say(advice);
@@ -15,7 +17,7 @@ export function answerText(answer: AnswerView, i18n: I18n): string {
   return i18n.t(`answer.${answer.state === 'byHand' ? 'heldBack' : answer.state}`, { reason: i18n.say(answer.reason) });
 }
 
-/** Who takes over automatically if the primary dies now; null where nothing may be promised. */
+/** The replica that is promoted automatically if the primary dies now; null where nothing may be promised. */
 export const successorOf = (cluster: ClusterSummary): string | null =>
   cluster.outlook?.candidate && !cluster.isStale && !cluster.failoverHold && !blockerOf(cluster) ? keyText(cluster.outlook.candidate) : null;
 

@@ -1,43 +1,36 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterSummary, Finding } from '../api/types';
+import { cluster, english, finding, key, verdict } from '../cluster/fixture';
 import { causesOf } from '../problems/causes';
-import { matches, rank, stateOf } from './state';
+import { reasonText } from './reason';
+import { matches, rank } from './state';
 
-const finding = (change: Partial<Finding>): Finding => ({ code: 'noProblem', action: 'none', warnings: [], isSkippable: false, isDowntimed: false, description: '', ...change }) as Finding;
-const key = { engine: 'mysql', host: 'db1', port: 3306 } as const;
-const cluster = (change: Partial<ClusterSummary>): ClusterSummary => ({
-  clusterId: 'c1', name: 'db1:3306', alias: 'shop', domain: '', primary: key, durability: 'asynchronous', instances: 3, instancesWithProblems: 0, lagSeconds: null,
-  findings: [], outlook: { candidate: key, blockers: [], blocksCommits: false }, answers: [], isRecovering: false, probedAt: null, isStale: false, failoverHold: null,
-  health: { state: 'healthy', reasons: [], isFailoverReady: true }, protection: { isProtected: true, lacks: [] }, ...change,
-});
+const dead = finding({ code: 'deadPrimary', action: 'recoverPrimary', isPrimary: true, description: 'cannot be reached' });
+const errant = finding({ warnings: ['errantGtid'], isPrimary: true });
 
-describe('stateOf', () => {
-  it.each([
-    ['healthy', {}],
-    ['healthy', { findings: [finding({})] }],
-    ['healthy', { outlook: null }],
-    ['blocked', { outlook: { candidate: null, blockers: [] } }],
-    ['blocked', { outlook: { candidate: key, blockers: [{ code: 'lag', reason: '' }] } }],
-    ['manual', { failoverHold: { cause: 'disabledGlobally' }, outlook: { candidate: key, blockers: [{ code: 'not-automatic', reason: '' }] } }],
-    ['problems', { instancesWithProblems: 1 }],
-    ['problems', { health: { state: 'degraded' } }],
-    ['warning', { health: { state: 'atRisk' } }],
-    ['broken', { health: { state: 'down' } }],
-    ['stale', { isStale: true, findings: [finding({ warnings: ['errantGtid'] })] }],
-    ['broken', { isStale: true, findings: [finding({ code: 'deadPrimary', action: 'recoverPrimary' })] }],
-    ['warning', { findings: [finding({ warnings: ['errantGtid'] })] }],
-    ['warning', { findings: [finding({ code: 'deadPrimary', isDowntimed: true, action: 'recoverPrimary' })] }],
-    ['warning', { findings: [finding({ code: 'primarySingleReplicaNotReplicating', action: 'detect' })] }],
-    ['broken', { findings: [finding({ code: 'deadPrimary', action: 'recoverPrimary' })] }],
-    ['broken', { findings: [finding({ code: 'unreachablePrimary', action: 'detect' })] }],
-    ['recovering', { isRecovering: true, findings: [finding({ code: 'deadPrimary', action: 'recoverPrimary' })] }],
-  ] as [string, Partial<ClusterSummary>][])('%s', (expected, change) => expect(stateOf(cluster(change))).toBe(expected));
+describe('reasonText', () => {
+  it.each<[string, Partial<ClusterSummary>]>([
+    ['The primary db1:3306 accepts writes', {}],
+    ['The primary is dead: db1:3306', { ...verdict('down', 'no-writable-primary'), findings: [errant, dead] }],
+    ['The router has no writer.', { ...verdict('down', 'router-problem', 'The router has no writer.'), findings: [errant] }],
+    ['A barrier is on.', { ...verdict('down', 'no-writable-primary', 'A barrier is on.'), findings: [errant] }],
+    ['A replica of this server has errant transactions: db1:3306', { ...verdict('atRisk', 'topology-warning'), findings: [errant] }],
+    ['The former primary is down: db3:3306', { ...verdict('degraded', 'former-primary-down'), findings: [finding({ code: 'formerPrimaryDown', instance: key('db3') })] }],
+    ['A failover would not start automatically', verdict('atRisk', 'failover-not-automatic')],
+    ['Not monitored since noon', { ...verdict('degraded', 'not-monitored'), isStale: true, probedAt: 'noon' }],
+  ])('%s', (expected, change) => expect(reasonText(cluster(change), english)).toBe(expected));
 });
 
 describe('rank', () => {
-  it('puts the worst first and numbers in their order', () => {
-    const list = [cluster({ alias: 'c10' }), cluster({ alias: 'c9' }), cluster({ alias: 'z', isRecovering: true }), cluster({ alias: 'y', findings: [finding({ code: 'deadPrimary' })] })];
-    expect(rank(list).map((r) => r.cluster.alias)).toEqual(['z', 'y', 'c9', 'c10']);
+  it("follows the service's verdict alone, and puts numbers in their order", () => {
+    const list = [
+      cluster({ alias: 'c10', findings: [dead] }),
+      cluster({ alias: 'c9' }),
+      cluster({ alias: 'x', ...verdict('atRisk', 'drift') }),
+      cluster({ alias: 'z', ...verdict('down', 'router-problem') }),
+      cluster({ alias: 'y', ...verdict('degraded', 'recovering'), isRecovering: true }),
+    ];
+    expect(rank(list).map(({ alias }) => alias)).toEqual(['z', 'y', 'x', 'c9', 'c10']);
   });
 });
 
@@ -49,6 +42,6 @@ describe('causesOf', () => {
 });
 
 describe('matches', () => {
-  const [one] = rank([cluster({ findings: [finding({ code: 'deadPrimary', description: 'cannot be reached' })] })]);
-  it.each([['', true], ['SHOP', true], ['db1:33', true], ['dead reached', true], ['mysql broken', true], ['dead absent', false]])('%s', (filter, expected) => expect(matches(one!, filter)).toBe(expected));
+  const one = cluster({ ...verdict('down', 'no-writable-primary'), findings: [dead] });
+  it.each([['', true], ['SHOP', true], ['db1:33', true], ['dead reached', true], ['mysql down', true], ['dead absent', false]])('%s', (filter, expected) => expect(matches(one, filter)).toBe(expected));
 });

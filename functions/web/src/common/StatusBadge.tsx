@@ -7,7 +7,7 @@ const colors: Record<string, string> = { running: 'blue', accepted: 'blue', succ
 export function StatusBadge({ status }: { status: string }) {
   const t = useT();
   return (
-    <Badge color={colors[status] ?? 'gray'} variant="light">
+    <Badge color={colors[status] ?? 'gray'} variant="light" tt="none">
       {status in colors ? t(`status.${status}` as MessageName) : status}
     </Badge>
   );

@@ -5,16 +5,13 @@ import { useSearchParams } from 'wouter';
 export function useQueryValue(name: string): [string, (value: string) => void] {
   const [params, setParams] = useSearchParams();
   const set = useCallback(
-    (value: string) =>
-      setParams(
-        (before) => {
-          const next = new URLSearchParams(before);
-          if (value) next.set(name, value);
-          else next.delete(name);
-          return next;
-        },
-        { replace: true },
-      ),
+    (value: string) => {
+      // Not from params: another value may have been set since the last render.
+      const next = new URLSearchParams(location.search);
+      if (value) next.set(name, value);
+      else next.delete(name);
+      setParams(next, { replace: true });
+    },
     [name, setParams],
   );
   return [params.get(name) ?? '', set];

@@ -42,7 +42,7 @@ export const findings = {
   'finding.deadCascadeStandby': 'A cascade standby is dead',
   'finding.needRepair': 'A standby cannot follow its source and must be rebuilt',
   'finding.cascadeStandbyWithoutSource': 'A cascade standby has no source',
-  'warning.noLoggingReplicas': 'No replica writes a binary log, so none can take over with the others below it',
+  'warning.noLoggingReplicas': 'No replica writes a binary log, so none can become the source of the others',
   'warning.noFailoverSupport': 'Neither GTIDs nor Pseudo-GTIDs: replicas cannot be moved after a failure',
   'warning.statementAndMixedLoggingReplicas': 'Some replicas log statements, some mixed',
   'warning.statementAndRowLoggingReplicas': 'Some replicas log statements, some rows',

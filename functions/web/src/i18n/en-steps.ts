@@ -74,4 +74,6 @@ export const steps = {
   'step.new-gtid-history': 'New GTID history',
   'step.rejoin-replica': 'Rejoin a replica',
   'step.start-events': 'Enable scheduled events',
+  'step.hold-router': 'Pause traffic at the router',
+  'step.point-router': 'Update the router',
 } as const;

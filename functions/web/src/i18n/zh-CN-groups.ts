@@ -36,7 +36,7 @@ export const groupsZhCN: Record<keyof typeof groups, string> = {
   'kind.duplicatePrimary': '停止两个主库之一',
   'kind.deadStandby': '启动备库',
   'agents.title': '代理',
-  'agents.none': '还没有代理上报。MySQL 和 MariaDB 不需要代理。',
+  'agents.none': '还没有代理注册。受保护的集群要求每台数据库主机上都有代理。',
   'agents.agent': '代理',
   'agents.instance': '所属实例',
   'agents.version': '版本',

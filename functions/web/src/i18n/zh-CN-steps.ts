@@ -75,4 +75,6 @@ export const stepsZhCN: Record<keyof typeof steps, string> = {
   'step.new-gtid-history': '新的 GTID 历史',
   'step.rejoin-replica': '从库重新加入',
   'step.start-events': '启用定时事件',
+  'step.hold-router': '在路由器处暂停流量',
+  'step.point-router': '更新路由器',
 };

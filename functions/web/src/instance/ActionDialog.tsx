@@ -13,7 +13,7 @@ import { RunProgress } from '../plan/RunProgress';
 import { OperationDryRun } from './OperationDryRun';
 import { RejoinDryRun, useRejoinPlan } from './RejoinDryRun';
 
-const operations = { startReplica: 'start-replica', stopReplica: 'stop-replica', restartReplica: 'restart-replica', setReadOnly: 'set-read-only', setWriteable: 'set-writeable', startServer: 'start', stopServer: 'stop', restartServer: 'restart', build: 'build', switchOver: 'switchover' } as const;
+const operations = { startReplica: 'start-replica', stopReplica: 'stop-replica', restartReplica: 'restart-replica', setReadOnly: 'set-read-only', setWriteable: 'set-writeable', startServer: 'start', stopServer: 'stop', restartServer: 'restart', switchOver: 'switchover' } as const;
 
 type Operation = keyof typeof operations;
 export type InstanceAction = Operation | 'downtime' | 'endDowntime' | 'maintenance' | 'endMaintenance' | 'rejoin' | 'rule' | 'tag' | 'forget';

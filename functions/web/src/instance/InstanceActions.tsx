@@ -6,11 +6,12 @@ import type { ClusterSummary, InstanceView } from '../api/types';
 import { RebuildDialog } from '../cluster/RebuildDialog';
 import { ActionButton } from '../common/ActionButton';
 import { useT } from '../i18n/I18n';
+import { switchoverPage } from '../plan/links';
 import { ActionDialog, type InstanceAction } from './ActionDialog';
 import { preconditions } from './preconditions';
 
 const control = ['startServer', 'stopServer', 'restartServer'] as const;
-const byAgent = { mysql: control, postgresql: [...control, 'build'], opengauss: [...control, 'build', 'switchOver'] } as const;
+const byAgent = { mysql: control, postgresql: control, opengauss: [...control, 'switchOver'] } as const;
 
 export function InstanceActions({ cluster, instance, onMove }: { cluster: ClusterSummary; instance: InstanceView; onMove: () => void }) {
   const t = useT();
@@ -28,7 +29,7 @@ export function InstanceActions({ cluster, instance, onMove }: { cluster: Cluste
       <Title order={2} size="h5" mb={6}>{t('instance.actions')}</Title>
       <Group gap={6}>
         <ActionButton role="operator" refusal={why('relocate')} onClick={onMove}>{t('action.relocate')}</ActionButton>
-        <ActionButton role="operator" refusal={why('takeover')} variant="light" onClick={() => navigate(`${plan}?takeover=${address}`)}>{t('action.takeover')}</ActionButton>
+        <ActionButton role="operator" refusal={why('makePrimary')} variant="light" onClick={() => navigate(switchoverPage(cluster.clusterId, instance.key))}>{t('action.makePrimary')}</ActionButton>
         <Link className="nav-link" href={`${plan}?failed=${address}`}>{t('action.whatIf')}</Link>
         {instance.downtime
           ? <ActionButton role="operator" variant="default" onClick={() => setAction('endDowntime')}>{t('action.endDowntime')}</ActionButton>

@@ -12,7 +12,7 @@ const ofItself = (i: InstanceView): Why => (i.key.engine === 'opengauss' ? 'why.
 /** Why an action makes no sense for an instance as it is; null where it does. The service checks again. */
 export const preconditions = {
   relocate: (i: InstanceView): Why => ofItself(i) ?? unreachable(i) ?? (i.role === 'primary' ? 'why.isPrimary' : null),
-  takeover: (i: InstanceView, cluster: ClusterSummary): Why =>
+  makePrimary: (i: InstanceView, cluster: ClusterSummary): Why =>
     unreachable(i) ?? (i.role === 'primary' ? 'why.isPrimary' : !sameKey(i.source, cluster.primary) ? 'why.notDirect' : i.snapshot.replication?.isRunning ? null : 'why.stopped'),
   start: (i: InstanceView): Why => unreachable(i) ?? (!i.snapshot.replication ? 'why.notReplica' : i.snapshot.replication.isRunning ? 'why.runs' : null),
   stop: (i: InstanceView): Why =>
@@ -23,6 +23,5 @@ export const preconditions = {
   startServer: (i: InstanceView): Why => (i.freshness.isLastCheckValid && i.snapshot.condition?.state !== 'fenced' ? 'why.serverRuns' : i.isDemoted ? 'why.demoted' : null),
   stopServer: unreachable,
   restartServer: (i: InstanceView): Why => unreachable(i) ?? (i.isDemoted ? 'why.demoted' : null),
-  build: (i: InstanceView): Why => (i.isDemoted ? 'why.demoted' : i.snapshot.replication ? null : 'why.isPrimary'),
   switchOver: (i: InstanceView): Why => unreachable(i) ?? (i.snapshot.condition?.isCascade ? null : 'why.notCascade'),
 };

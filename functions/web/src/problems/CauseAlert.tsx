@@ -1,11 +1,10 @@
 import { Alert, Badge, Group, Text } from '@mantine/core';
 import { Link } from 'wouter';
 import { keyText } from '../api/key';
-import { isBroken } from '../clusters/state';
 import { Name } from '../common/Name';
 import { Said } from '../common/Said';
 import { useT } from '../i18n/I18n';
-import { causeText, planOf, runbookOf, type Cause } from './causes';
+import { causeText, isUrgent, planOf, runbookOf, type Cause } from './causes';
 
 export function CauseAlert({ cause, alias, answer }: { cause: Cause; alias?: string; answer?: string }) {
   const t = useT();
@@ -18,7 +17,7 @@ export function CauseAlert({ cause, alias, answer }: { cause: Cause; alias?: str
     </Group>
   );
   return (
-    <Alert p="sm" data-cause={f.code} color={isBroken(f) ? 'red' : f.isDowntimed || f.isSkippable ? 'gray' : 'orange'} title={title}>
+    <Alert p="sm" data-cause={f.code} color={isUrgent(f) ? 'red' : f.isDowntimed || f.isSkippable ? 'gray' : 'orange'} title={title}>
       {f.code !== 'noProblem' && !cause.isFormer && <Said text={f.description} />} {answer && <strong><Name text={answer} /></strong>}
       {same.length > 1 && <Text size="xs" lineClamp={3}><Name text={same.map((one) => keyText(one.instance)).join(', ')} /></Text>}
       <Group mt={4} gap="md">

@@ -1,7 +1,7 @@
-import { Alert, Badge, Stack, Table, Text, Title } from '@mantine/core';
+import { Badge, Stack, Table, Text, Title } from '@mantine/core';
 import { Link } from 'wouter';
 import { keyText } from '../api/key';
-import { useFindings, useProblemInstances } from '../api/queries';
+import { useClusters, useFindings, useProblemInstances } from '../api/queries';
 import { Loaded } from '../common/Loaded';
 import { known } from '../common/known';
 import { Name } from '../common/Name';
@@ -9,6 +9,7 @@ import { Said } from '../common/Said';
 import { useT } from '../i18n/I18n';
 import { CauseAlert } from './CauseAlert';
 import { causesOf } from './causes';
+import { UnhealthyClusters } from './UnhealthyClusters';
 
 /** Everything that is wrong anywhere, the worst first. */
 export function ProblemsPage() {
@@ -16,9 +17,11 @@ export function ProblemsPage() {
   return (
     <Stack>
       <Title order={1} size="h2">{t('problems.title')}</Title>
+      <Title order={2} size="h4">{t('clusters.title')}</Title>
+      <Loaded query={useClusters()}>{(clusters) => <UnhealthyClusters clusters={clusters} />}</Loaded>
       <Title order={2} size="h4">{t('problems.findings')}</Title>
       <Loaded query={useFindings()}>
-        {(findings) => findings.length === 0 ? <Alert color="green">{t('problems.none')}</Alert> : (
+        {(findings) => findings.length === 0 ? <Text c="dimmed">{t('problems.none')}</Text> : (
           <Stack gap="xs">
             {causesOf(findings.map((f) => f.finding)).map((cause) => (
               <CauseAlert key={keyText(cause.finding.instance) + cause.finding.code} cause={cause} alias={findings.find((f) => f.finding === cause.finding)?.clusterAlias} />

@@ -1,6 +1,5 @@
 import { keyText } from '../api/key';
 import type { Finding } from '../api/types';
-import { isBroken, isWarning } from '../clusters/state';
 import { findingText } from '../common/finding';
 import type { Translate } from '../i18n/I18n';
 
@@ -14,16 +13,24 @@ export interface Cause {
   isFormer: boolean;
 }
 
+export const isWarning = (finding: Finding): boolean => finding.code !== 'noProblem' || finding.warnings.length > 0;
+
+/** Whether a finding is listed first. It has no part in the state of a cluster. */
+export function isUrgent(finding: Finding): boolean {
+  if (finding.code === 'noProblem' || finding.isSkippable || finding.isDowntimed) return false;
+  return finding.action.startsWith('recover') || finding.action === 'makeWritable' || /^(dead|unreachable|locked|noWriteable|outdated|all)/.test(finding.code);
+}
+
 const consequences: Finding['code'][] = ['firstTierReplicaFailingToConnectToPrimary', 'binlogServerFailingToConnectToPrimary'];
 const isTop = (f: Finding) => f.isPrimary || f.isCoPrimary;
-const weight = ({ finding: f, isFormer }: Cause) => isFormer ? 1.5 : (isBroken(f) ? 4 : 0) + (f.code === 'noProblem' ? 0 : 2) + (isTop(f) ? 1 : 0);
+const weight = ({ finding: f, isFormer }: Cause) => isFormer ? 1.5 : (isUrgent(f) ? 4 : 0) + (f.code === 'noProblem' ? 0 : 2) + (isTop(f) ? 1 : 0);
 
 /** One entry for each cause, the worst first. */
 export function causesOf(findings: Finding[]): Cause[] {
   const causes = new Map<string, Cause>();
   for (const finding of findings.filter(isWarning)) {
     const isFormer = finding.code === 'formerPrimaryDown';
-    const id = [isFormer, finding.clusterId, finding.code, isBroken(finding), finding.isDowntimed, finding.warnings].join();
+    const id = [isFormer, finding.clusterId, finding.code, isUrgent(finding), finding.isDowntimed, finding.warnings].join();
     if (!causes.has(id)) causes.set(id, { finding, same: [], cutOff: 0, isFormer });
     causes.get(id)!.same.push(finding);
   }
@@ -37,7 +44,7 @@ export function causesOf(findings: Finding[]): Cause[] {
   return [...causes.values()].sort((a, b) => weight(b) - weight(a));
 }
 
-export const causeName = (cause: Cause, t: Translate): string => (cause.isFormer ? t('headline.formerDown') : findingText(cause.finding, t));
+const causeName = (cause: Cause, t: Translate): string => (cause.isFormer ? t('headline.formerDown') : findingText(cause.finding, t));
 
 export function causeText(cause: Cause, t: Translate): string {
   const { finding, same, cutOff } = cause;

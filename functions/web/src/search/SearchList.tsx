@@ -22,7 +22,7 @@ export function SearchList({ text, onText, onDone }: { text: string; onText: (te
     }),
     [t],
   );
-  const actions = useMemo(() => actionsOf(clusters, instances, { whatIf: t('action.whatIf'), takeOver: t('search.takeOver'), makePrimary: t('action.takeover'), past: t('search.past') }), [clusters, instances, t]);
+  const actions = useMemo(() => actionsOf(clusters, instances, { whatIf: t('action.whatIf'), switchover: t('menu.switchover'), makePrimary: t('action.makePrimary'), past: t('search.past') }), [clusters, instances, t]);
   const hits = useMemo(() => find(words, clusters, instances, pages, actions), [words, clusters, instances, pages, actions]);
   const chosen = Math.min(index, hits.length - 1);
   const open = (hit: Hit | undefined) => {

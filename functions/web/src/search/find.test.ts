@@ -11,8 +11,8 @@ describe('find', () => {
   it('wants every word', () => expect(find('db1 primary', clusters, instances, []).map((h) => h.kind)).toEqual(['instance']));
   it('encodes addresses', () => expect(find('shop', clusters, [], [])[0]?.href).toBe('/clusters/c%2F1'));
   it('offers what can be done with what matches, after it', () => {
-    const actions = actionsOf(clusters, instances, { whatIf: 'What if it dies?', takeOver: 'Switchover', makePrimary: 'Make it the primary', past: 'History' });
-    expect(find('switchover shop', clusters, instances, [], actions).map((h) => h.href)).toEqual(['/clusters/c%2F1/plan?takeover=auto', '/clusters/c2/plan?takeover=auto']);
+    const actions = actionsOf(clusters, instances, { whatIf: 'What if it dies?', switchover: 'Switchover', makePrimary: 'Make it the primary', past: 'History' });
+    expect(find('switchover shop', clusters, instances, [], actions).map((h) => h.href)).toEqual(['/clusters/c%2F1/plan?switchover=auto', '/clusters/c2/plan?switchover=auto']);
     expect(find('dies shopdb', clusters, instances, [], actions).map((h) => h.href)).toEqual(['/clusters/c2/plan?failed=shopdb%3A3306']);
     expect(find('db1', clusters, instances, [], actions).map((h) => h.kind)).toEqual(['instance', 'cluster', 'action']);
     expect(find('make', clusters, instances, [], actions)).toEqual([]);

@@ -1,5 +1,6 @@
 import { keyText } from '../api/key';
 import type { ClusterSummary, InstanceView } from '../api/types';
+import { switchoverPage } from '../plan/links';
 
 export interface Hit {
   kind: 'cluster' | 'instance' | 'page' | 'action';
@@ -13,7 +14,7 @@ const most = 30;
 /** Names of what can be begun from here; each leads to a page that shows what would be done, and asks. */
 export interface ActionNames {
   whatIf: string;
-  takeOver: string;
+  switchover: string;
   makePrimary: string;
   past: string;
 }
@@ -23,14 +24,14 @@ export function actionsOf(clusters: ClusterSummary[], instances: InstanceView[],
   const at = (id: string) => `/clusters/${encodeURIComponent(id)}`;
   return [
     ...clusters.flatMap((c): Hit[] => [
-      { kind: 'action', text: names.takeOver, detail: c.alias, href: `${at(c.clusterId)}/plan?takeover=auto` },
+      { kind: 'action', text: names.switchover, detail: c.alias, href: switchoverPage(c.clusterId) },
       { kind: 'action', text: names.past, detail: c.alias, href: `${at(c.clusterId)}/history` },
     ]),
     ...instances.flatMap((i): Hit[] => {
       const [key, plan] = [keyText(i.key), `${at(i.clusterId)}/plan`];
       return [
         { kind: 'action', text: names.whatIf, detail: key, href: `${plan}?failed=${encodeURIComponent(key)}` },
-        ...(i.role === 'primary' ? [] : [{ kind: 'action', text: names.makePrimary, detail: key, href: `${plan}?takeover=${encodeURIComponent(key)}` } as const]),
+        ...(i.role === 'primary' ? [] : [{ kind: 'action', text: names.makePrimary, detail: key, href: switchoverPage(i.clusterId, i.key) } as const]),
       ];
     }),
   ];

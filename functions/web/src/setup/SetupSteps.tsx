@@ -1,4 +1,5 @@
 import { List, Text } from '@mantine/core';
+import { Done } from '../common/Done';
 import { Said } from '../common/Said';
 import { useT } from '../i18n/I18n';
 import type { SetupView } from './types';
@@ -12,7 +13,7 @@ export function SetupSteps({ setup: { steps, completed, state, notes } }: { setu
       <List type="ordered" size="sm" aria-label={t('plan.steps')}>
         {steps.map((step, index) => (
           <List.Item key={index} fw={index === current ? 700 : undefined} aria-current={index === current ? 'step' : undefined}>
-            <Said text={step} />{index < completed && ' ✓'}
+            <Said text={step} />{index < completed && <Done />}
           </List.Item>
         ))}
       </List>

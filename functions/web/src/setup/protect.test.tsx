@@ -1,8 +1,8 @@
 // @vitest-environment jsdom
 import { screen } from '@testing-library/react';
 import { describe, expect, it } from 'vitest';
-import type { ClusterDetail } from '../api/types';
-import { member } from '../cluster/fixture';
+import { detail as healthy } from '../cluster/fixture';
+import { ActionsMenu } from '../cluster/menu/ActionsMenu';
 import { ProtectionButton } from '../cluster/ProtectionButton';
 import { button, enter, host, press, pressDenied, setup, show } from './fixture';
 import { ShownSetup } from './ShownSetup';
@@ -11,8 +11,8 @@ const request = { action: 'protect', hosts: ['db1', 'db2'] };
 const running = setup({ action: 'protect', state: 'running', message: 'Restarting db2.' });
 
 function clusterPage({ alias = 'shop', isProtected = false }, responses: Record<string, unknown> = {}) {
-  const detail = { cluster: { alias, protection: { isProtected, lacks: [] } }, members: [member('db1', null), member('db2', 'db1')] } as unknown as ClusterDetail;
-  return show(<><ProtectionButton detail={detail} /><ShownSetup /></>, {
+  const detail = healthy({ alias, protection: { isProtected, lacks: [] } });
+  return show(<><ProtectionButton detail={detail} /><ActionsMenu detail={detail} /><ShownSetup /></>, {
     'GET /hosts': { isEnabled: true, hosts: [host('db1')] },
     'POST /setups/shop?dryRun=true': setup({ action: 'protect' }),
     'POST /setups/shop': running,
@@ -66,6 +66,16 @@ describe('Protect', () => {
     expect(screen.queryByRole('dialog')).toBeNull();
     expect(sent('POST /setups/shop?dryRun=true')).toEqual([request]);
     expect(sent('POST /setups/shop')).toEqual([request]);
+  });
+
+  it('replaces its dialog with the progress when it was opened by its URL', async () => {
+    history.replaceState(null, '', '/?action=protect');
+    clusterPage({});
+    await press('Preview');
+    await press('Protect shop');
+
+    await screen.findByText('Restarting db2.');
+    expect(location.search).toBe('?setup=shop');
   });
 
   it('asks for a name if the cluster has no alias', async () => {

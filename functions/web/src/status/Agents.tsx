@@ -22,7 +22,7 @@ export function Agents() {
             <Table.Tbody>
               {[...agents].sort((a, b) => Number(b.state === 'lost') - Number(a.state === 'lost')).map((a) => (
                 <Table.Tr key={a.id} data-agent={a.id}>
-                  <Table.Td><Badge color={a.state === 'live' ? 'green' : 'red'} variant={a.state === 'live' ? 'light' : 'filled'} title={t('agents.lostAfter', { n: a.lostAfterSeconds })}>{t(`agents.state.${a.state}`)}</Badge></Table.Td>
+                  <Table.Td><Badge tt="none" color={a.state === 'live' ? 'green' : 'red'} variant={a.state === 'live' ? 'light' : 'filled'} title={t('agents.lostAfter', { n: a.lostAfterSeconds })}>{t(`agents.state.${a.state}`)}</Badge></Table.Td>
                   <Table.Td>
                     <span className="mono"><Name text={a.id} /></span>
                     {a.nodeName && <Text size="xs" c="dimmed"><Name text={[a.nodeName, a.clusterName].filter(Boolean).join(' · ')} /></Text>}

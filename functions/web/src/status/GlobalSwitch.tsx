@@ -3,7 +3,6 @@ import { useState } from 'react';
 import { Link } from 'wouter';
 import { useClusters } from '../api/queries';
 import type { SettingsView } from '../api/types';
-import { successorOf } from '../clusters/outlook';
 import { ActionButton } from '../common/ActionButton';
 import { Confirm } from '../common/Confirm';
 import { useT } from '../i18n/I18n';
@@ -18,7 +17,7 @@ export function GlobalSwitch({ settings }: { settings: SettingsView }) {
     <Group>
       <Text>{t('status.autoRecoveries')}: <strong>{t(isOff ? 'status.off' : 'status.on')}</strong></Text>
       <ActionButton role="admin" variant="default" onClick={() => setAsks(true)}>{action}</ActionButton>
-      {clusters && <Link className="link" href="/">{t('status.covered', { n: clusters.filter(successorOf).length, total: clusters.length })}</Link>}
+      {clusters && <Link className="link" href="/">{t('status.covered', { n: clusters.filter((cluster) => cluster.health.isFailoverReady).length, total: clusters.length })}</Link>}
       {asks && <Confirm action={action} text={t(isOff ? 'status.confirmOn' : 'status.confirmOff')} change={{ path: '/settings', body: { areRecoveriesDisabled: !isOff } }} onClose={() => setAsks(false)} />}
     </Group>
   );

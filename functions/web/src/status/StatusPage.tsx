@@ -8,7 +8,10 @@ import { Name } from '../common/Name';
 import { useT } from '../i18n/I18n';
 import { Agents } from './Agents';
 import { GlobalSwitch } from './GlobalSwitch';
+import { Managers } from './Managers';
 import { Work } from './Work';
+
+const roles = ['viewer', 'operator', 'admin'] as const;
 
 export function StatusPage() {
   const t = useT();
@@ -18,6 +21,8 @@ export function StatusPage() {
     <Stack gap="lg">
       <Title order={1} size="h2">{t('status.title')}</Title>
       <Group><Text>{t('status.connection')}</Text><Badge color={live === 'live' ? 'green' : live === 'lost' ? 'red' : 'gray'} variant="light">{t(`status.live.${live}`)}</Badge></Group>
+      <section><Title order={2} size="h4">{t('managers.title')}</Title><Managers /></section>
+      <section><Title order={2} size="h4">{t('agents.title')}</Title><Agents /></section>
       <section><Title order={2} size="h4">{t('status.switches')}</Title><Loaded query={useSettings()}>{(s) => <GlobalSwitch settings={s} />}</Loaded></section>
       <section>
         <Title order={2} size="h4">{t('status.me')}</Title>
@@ -26,10 +31,7 @@ export function StatusPage() {
             <Stack gap={4}>
               <Text>{t('status.name')}: <Name text={me.name ?? t('me.anonymous')} /> ({me.method})</Text>
               <Text>{t('status.roleEverywhere')}: <strong>{t(`role.${me.role}`)}</strong></Text>
-              {(['viewer', 'operator', 'admin'] as const).map((role) => {
-                const has = ['viewer', 'operator', 'admin'].indexOf(role) <= ['viewer', 'operator', 'admin'].indexOf(me.role);
-                return <Text key={role} size="sm" c={has ? undefined : 'dimmed'}>{has ? '✓' : '✕'} {t(`role.${role}`)}: {t(`status.may.${role}`)}</Text>;
-              })}
+              {roles.slice(0, roles.findIndex((role) => role === me.role) + 1).map((role) => <Text key={role} size="sm" c="dimmed">{t(`status.may.${role}`)}</Text>)}
               {getToken() && <Group><Button variant="default" size="compact-sm" onClick={() => { setToken(null); location.reload(); }}>{t('me.signOut')}</Button></Group>}
             </Stack>
           )}
@@ -43,9 +45,8 @@ export function StatusPage() {
           )}
         </Loaded>
       </section>
-      <section><Title order={2} size="h4">{t('work.title')}</Title><Work /></section>
-      <section><Title order={2} size="h4">{t('agents.title')}</Title><Agents /></section>
       <section><Title order={2} size="h4">{t('status.configuration')}</Title><Configuration /></section>
+      <section><Title order={2} size="h4">{t('work.title')}</Title><Work /></section>
     </Stack>
   );
 }

@@ -1,5 +1,4 @@
 import { Badge, Stack, Table, Text, Title } from '@mantine/core';
-import type { ReactNode } from 'react';
 import { useWork } from '../api/queries';
 import { Loaded } from '../common/Loaded';
 import { Name } from '../common/Name';
@@ -7,6 +6,7 @@ import { duration } from '../common/time';
 import { When } from '../common/When';
 import { useT } from '../i18n/I18n';
 import { en, type MessageName } from '../i18n/en';
+import { Wide } from './Wide';
 
 /** What the service is at: what runs, what waits and for how long, and who probes. */
 export function Work() {
@@ -49,25 +49,6 @@ export function Work() {
               ))}
             </Wide>
           </div>
-          {work.managers.length > 0 && (
-            <div>
-              <Title order={3} size="h6">{t('work.managers')}</Title>
-              <Wide label={t('work.managers')} head={[t('work.process'), t('work.address'), t('clusters.state'), t('work.started'), t('work.version')]}>
-                {work.managers.map((manager) => (
-                  <Table.Tr key={manager.name} data-manager={manager.name}>
-                    <Table.Td><Name text={manager.name} /></Table.Td>
-                    <Table.Td className="mono"><Name text={manager.address} /></Table.Td>
-                    <Table.Td>
-                      {manager.isLead && <Badge variant="light">{t('work.leads')}</Badge>}
-                      {manager.seesLess && <Badge color="orange" variant="light">{t('work.seesLess')}</Badge>}
-                    </Table.Td>
-                    <Table.Td><When at={manager.startedAt} /></Table.Td>
-                    <Table.Td>{manager.version}</Table.Td>
-                  </Table.Tr>
-                ))}
-              </Wide>
-            </div>
-          )}
           <div>
             <Title order={3} size="h6">{t('work.probers')}</Title>
             {work.probers.length === 0 ? <Text size="sm" c="dimmed">{t('work.nothingProbed')}</Text> : (
@@ -87,16 +68,5 @@ export function Work() {
         </Stack>
       )}
     </Loaded>
-  );
-}
-
-function Wide({ label, head, children }: { label: string; head: string[]; children: ReactNode }) {
-  return (
-    <div className="scroll-x" tabIndex={0} role="region" aria-label={label}>
-      <Table miw={480} verticalSpacing={4}>
-        <Table.Thead><Table.Tr>{head.map((text) => <Table.Th key={text}>{text}</Table.Th>)}</Table.Tr></Table.Thead>
-        <Table.Tbody>{children}</Table.Tbody>
-      </Table>
-    </div>
   );
 }

@@ -10,7 +10,7 @@ import { useT } from '../i18n/I18n';
 import { TypeName } from './TypeName';
 
 /** Hands the primary's role over, after somebody typed which cluster they mean. */
-export function TakeoverConfirm({ cluster, plan, onStarted }: { cluster: ClusterSummary; plan: RecoveryPlan; onStarted: (uid: string) => void }) {
+export function SwitchoverConfirm({ cluster, plan, onStarted }: { cluster: ClusterSummary; plan: RecoveryPlan; onStarted: (uid: string) => void }) {
   const t = useT();
   const [typed, setTyped] = useState('');
   const start = useChange<OperationResource>((run) => onStarted(run.uid));
@@ -23,7 +23,7 @@ export function TakeoverConfirm({ cluster, plan, onStarted }: { cluster: Cluster
         <Group align="end" gap="xs">
           <TypeName name={cluster.alias} value={typed} onChange={setTyped} />
           <ActionButton type="submit" size="sm" role="operator" refusal={plan.blockers[0]?.reason ?? null} disabled={typed !== cluster.alias} loading={start.isPending} onClick={() => start.mutate({ path: paths.cluster(cluster.clusterId, '/takeover'), body: { to, auto: true, budgetMilliseconds: plan.switchover?.budgetMilliseconds } })}>
-            {t('plan.takeoverNow')}
+            {t('plan.switchOver')}
           </ActionButton>
         </Group>
       </Stack>

@@ -1,20 +1,20 @@
 import { Button } from '@mantine/core';
 import { useState } from 'react';
-import { paths } from '../api/paths';
-import type { ClusterSummary, HoldView, InstanceKey } from '../api/types';
-import { ActionButton } from '../common/ActionButton';
-import { Confirm } from '../common/Confirm';
-import { Dialog } from '../common/Dialog';
-import { EnableFailover } from '../discover/EnableFailover';
-import { useT } from '../i18n/I18n';
-import { CommentDialog } from '../recovery/CommentDialog';
+import { paths } from '../../api/paths';
+import type { ClusterSummary, HoldView, InstanceKey } from '../../api/types';
+import { ActionButton } from '../../common/ActionButton';
+import { Confirm } from '../../common/Confirm';
+import { Dialog } from '../../common/Dialog';
+import { EnableFailover } from '../../discover/EnableFailover';
+import { useT } from '../../i18n/I18n';
+import { CommentDialog } from '../../recovery/CommentDialog';
 
 /** The button that ends what holds automatic recovery back. */
-export function Remedy({ cluster, hold, instance, isSecond }: { cluster: ClusterSummary; hold: HoldView; instance: InstanceKey | null; isSecond: boolean }) {
+export function Remedy({ cluster, hold, instance, isPrimaryAction }: { cluster: ClusterSummary; hold: HoldView; instance: InstanceKey | null; isPrimaryAction: boolean }) {
   const t = useT();
   const [asks, setAsks] = useState(false);
   const close = () => setAsks(false);
-  const look = { size: 'sm', px: 'sm', variant: isSecond ? 'default' : 'filled', onClick: () => setAsks(true) };
+  const look = { size: 'sm', px: 'sm', variant: isPrimaryAction ? 'filled' : 'default', onClick: () => setAsks(true) };
   switch (hold.cause) {
     case 'configuration': {
       const setting = /Recover\w+ClusterFilters/.exec(hold.advice)?.[0];
