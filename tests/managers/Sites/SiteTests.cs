@@ -72,17 +72,25 @@ public sealed class SiteTests
             (await lab.Manager.TryGetAsync("api/v2/recoveries"))!.Value.EnumerateArray().Count(HasSucceeded)
         );
 
-        var plan = await lab.Manager.RunAsync("site", "promote", "dr", lab.Name, "--confirm");
-        TestContext.Current.TestOutputHelper!.WriteLine(plan);
+        // The result is degraded, because the old site cannot be reached.
+        var result = await Assert.ThrowsAsync<TopologyException>(() =>
+            lab.Manager.RunAsync("site", "promote", "dr", lab.Name, "--confirm")
+        );
+        Assert.Contains("exit code 11", result.Message, StringComparison.Ordinal);
         var primary = await lab.ReadSourceAsync(4) == 5 ? 5 : 4;
         var lost = await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token);
         Assert.InRange(lost.Count, 19, int.MaxValue);
-        Assert.Matches(engine == "mariadb" ? $" {lost.Count} transactions" : "bytes|[KM]i?B", plan);
+        Assert.Matches(engine == "mariadb" ? $" {lost.Count} transactions" : "bytes of WAL", result.Message);
 
         await lab.PowerOnAsync(0, 1, 2, 3);
         await AwaitOneLinkAsync(lab, primary);
         await lab.AwaitHealthAsync();
         Assert.Equal(lost.Count, await lab.CountExportedRowsAsync(0, primary));
+        Assert.Contains(
+            $"{lost.Count} transactions",
+            $"{await lab.Manager.TryGetAsync("api/v2/recoveries")}",
+            StringComparison.Ordinal
+        );
     }
 
     private static bool HasSucceeded(System.Text.Json.JsonElement recovery) =>

@@ -35,8 +35,8 @@ export function affectedBy(event: string, data: EventData): Affected[] {
     case 'settings':
       return [['settings'], ['cluster'], ['clusters']];
     case 'audit':
-      // Rolling restarts and setups have no events of their own, but their start is audited.
-      return [['audit'], data.clusterId ? ['rolling-restart', data.clusterId] : ['setup']];
+      // Rolling restarts, jobs and setups have no events of their own, but their start is audited.
+      return data.clusterId ? [['audit'], ['rolling-restart', data.clusterId], ['jobs', data.clusterId]] : [['audit'], ['setup']];
     case 'tag':
       return [['tags']];
     default:

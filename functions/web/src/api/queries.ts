@@ -37,6 +37,20 @@ export const useRollingRestartPlan = (path: string) =>
 export const useDesiredState = (id: string) =>
   useQuery({ queryKey: ['desired', id], queryFn: ({ signal }) => get<T.DesiredStateView>(paths.cluster(id, '/desired'), signal), refetchInterval: 2000, gcTime: 0 });
 
+/** Every event of the cluster refreshes it. */
+export const useSites = (id: string) =>
+  useQuery({ queryKey: ['cluster', id, 'sites'], queryFn: ({ signal }) => get<T.SitesView>(paths.cluster(id, '/sites'), signal), refetchInterval: unasked });
+
+export const useSitePlan = (path: string, site: string) =>
+  useQuery({ queryKey: ['site-plan', path, site], queryFn: ({ signal }) => dryRun<T.RecoveryPlan>(path, { site }, signal), gcTime: 0, retry: false });
+
+export const useJobs = (id: string) =>
+  useQuery({
+    queryKey: ['jobs', id],
+    queryFn: ({ signal }) => get<T.JobView[]>(paths.cluster(id, '/jobs'), signal),
+    refetchInterval: ({ state }) => (state.data?.some((job) => job.state === 'running' || (job.state === 'scheduled' && Date.parse(job.at) < Date.now() + unasked)) ? whileRunning : unasked),
+  });
+
 export const useRebuilds = (id: string) =>
   useQuery({
     queryKey: ['rebuilds', id],

@@ -618,10 +618,7 @@ export interface components {
         };
         /** @description How long a primary that does not respond keeps its role. */
         CountdownView: {
-            /**
-             * Format: double
-             * @description Until the earliest automatic failover; null if no failover waits for time to pass.
-             */
+            /** @description Until the earliest automatic failover; null if no failover waits for time to pass. */
             remainingSeconds: null | number;
         };
         /** @description What a plan would lose. */
@@ -744,6 +741,8 @@ export interface components {
             isStranded?: boolean;
             /** @description It lost its role in a protected cluster, without loss: what only it has was never acknowledged. */
             wasProtected?: boolean;
+            /** @description An operator promoted a standby site in place of its own, and accepted the loss of what only it has. */
+            lostItsSite?: boolean;
             /** @description A rebuild was started. Outside a protected cluster, no automatic one follows. */
             wasRebuildTried?: boolean;
             /** @description Its failover gave way to it, promoted no replica, and then found its data stale. */
@@ -814,6 +813,8 @@ export interface components {
             members?: components["schemas"]["DesiredMember"][];
             /** @description Servers outside the cluster from which a primary replicates on its default channel. */
             outsideSources?: unknown[];
+            /** @description The zones, sites and permanent rules of the servers; null if an operator has set none. */
+            placement?: components["schemas"]["Placement"] | null;
         };
         /** @description A change of the desired state. What is left out stays. */
         DesiredStateBody: {
@@ -896,7 +897,7 @@ export interface components {
          * @description How a member differs from the desired state.
          * @enum {string}
          */
-        DifferenceKind: "durability" | "shortfall" | "writable" | "notAcknowledging" | "waitsForReplicas" | "gaveUp" | "staleConnection" | "credentials" | "formerSource" | "leftBehind" | "formerPrimary" | "blockedCopy";
+        DifferenceKind: "durability" | "shortfall" | "writable" | "notAcknowledging" | "waitsForReplicas" | "gaveUp" | "staleConnection" | "credentials" | "formerSource" | "leftBehind" | "formerPrimary" | "blockedCopy" | "wrongAcknowledgers" | "wrongSource" | "lostLeader";
         /** @description An instance that is to be known. */
         DiscoverBody: {
             /** @description Its address, as host:port. */
@@ -948,6 +949,33 @@ export interface components {
             endsAt: string;
             /** @description Until its end. */
             remainingSeconds: number;
+        };
+        /**
+         * @description What an agent does to a primary to rehearse its failure.
+         * @enum {string}
+         */
+        DrillFault: "kill" | "isolate";
+        /** @description What a drill has measured so far. */
+        DrillReport: {
+            /** @description The server that the fault hit. */
+            primary: components["schemas"]["InstanceKey"];
+            /**
+             * Format: date-time
+             * @description When the fault was ordered (UTC).
+             */
+            struckAt: string;
+            /** @description The cluster's epoch then. The drill's failover has a later one. */
+            epoch: number;
+            /** @description The failover; empty until it has succeeded. */
+            recoveryUid?: string;
+            /** @description The server that it promoted. */
+            successor?: components["schemas"]["InstanceKey"] | null;
+            /** @description From the fault until the failover had verified that the successor acknowledges commits. */
+            outageMilliseconds?: null | number;
+            /** @description From the fault until the cluster was healthy again, with the old primary as a replica. */
+            repairMilliseconds?: null | number;
+            /** @description The loss, after the old primary's log was compared with its successor's. */
+            loss?: components["schemas"]["LossVerdict"] | null;
         };
         /**
          * @description What a cluster's replication promises about acknowledged transactions when its primary is lost.
@@ -1546,6 +1574,64 @@ export interface components {
             snapshot: components["schemas"]["InstanceSnapshot"];
             /** @description A failover took its role away, and it cannot rejoin because of transactions that only it has. */
             isInvalidated?: boolean;
+            /** @description Its zone; empty if that is unknown. */
+            zone?: string;
+            /** @description Its site; empty if all servers of its cluster are at one site. */
+            site?: string;
+            /** @description The primary is at another site. */
+            isAtStandbySite?: boolean;
+        };
+        /** @description A drill, a switchover or a rolling restart to run. */
+        JobBody: {
+            /** @description What to run. */
+            kind: components["schemas"]["JobKind"] | null;
+            /**
+             * Format: date-time
+             * @description When to begin, with a UTC offset; null for now.
+             */
+            at?: null | string;
+            /** @description The new primary of a switchover, as host:port; null for the best replica. */
+            to?: null | string;
+            /** @description The fault of a drill; null for kill. */
+            fault?: components["schemas"]["DrillFault"] | null;
+            /** @description A drill ends with a switchover to the old primary. */
+            switchBack?: boolean;
+            /** @description Accepts the outage of a drill. */
+            confirm?: boolean;
+        };
+        /**
+         * @description What a job does.
+         * @enum {string}
+         */
+        JobKind: "drill" | "switchover" | "rollingRestart";
+        /**
+         * @description The state of a job.
+         * @enum {string}
+         */
+        JobState: "scheduled" | "running" | "succeeded" | "failed" | "canceled";
+        /** @description A drill, or a scheduled switchover or rolling restart. */
+        JobView: {
+            /** @description Its ID. */
+            uid: string;
+            /** @description The cluster. */
+            clusterId: string;
+            /** @description What it does. */
+            kind: components["schemas"]["JobKind"];
+            /**
+             * Format: date-time
+             * @description When it begins (UTC).
+             */
+            at: string;
+            /** @description Who requested it. */
+            actor: string;
+            /** @description Its state. */
+            state: components["schemas"]["JobState"];
+            /** @description What it waits for, why it failed, or its report. */
+            message: string;
+            /** @description The new primary that a switchover was given. */
+            to: components["schemas"]["InstanceKey"] | null;
+            /** @description What a drill has measured. */
+            drill: components["schemas"]["DrillReport"] | null;
         };
         /** @description A database host that joins. */
         JoinHostBody: {
@@ -1649,6 +1735,8 @@ export interface components {
             members?: number;
             /** @description This manager withholds the lease only because it has no store. The lease holds if no manager opposes it. */
             isUnopposed?: boolean;
+            /** @description A site can be promoted without the knowledge of the primary's witnesses. */
+            hasStandbySite?: boolean;
         };
         /**
          * @description A manager's decision about a write lease.
@@ -2041,6 +2129,30 @@ export interface components {
             /** @description Its instances, each after its source. */
             instances: components["schemas"]["PastInstanceView"][];
         };
+        /** @description The zones, sites and permanent rules of a cluster's servers. Only an operator changes it. It does not name the active site, which is always the primary's, so a change of the primary is all that a change of the site needs. */
+        Placement: {
+            /** @description Only replicas outside the primary's zone acknowledge its commits. */
+            acrossZones?: boolean;
+            /** @description The servers that have been placed. */
+            servers?: components["schemas"]["ServerPlacement"][];
+        };
+        /** @description A change of the placement. What is left out stays. */
+        PlacementBody: {
+            /** @description Whether only replicas outside the primary's zone acknowledge its commits. */
+            acrossZones: null | boolean;
+            /** @description The servers, as host:port, to which the other members apply. */
+            instances: null | string[];
+            /** @description Their zone; empty for the data center that probes detect. */
+            zone: null | string;
+            /** @description Their site. */
+            site: null | string;
+            /** @description Their promotion priority; the highest is promoted first. */
+            priority: null | number;
+            /** @description Whether they are never promoted. */
+            neverPromote: null | boolean;
+            /** @description Whether no commit waits for them. */
+            neverAcknowledge: null | boolean;
+        };
         /** @description Something that forbids a recovery. */
         PlanBlocker: {
             /** @description Stable word for machines, such as no-candidate or cross-region. */
@@ -2064,6 +2176,10 @@ export interface components {
             gtidSet?: string;
             /** @description How the target finds its place in the log of the source that it is pointed at. */
             positioning?: components["schemas"]["Positioning"];
+            /** @description Whether a MySQL or MariaDB target is to acknowledge its new source; null leaves its setting as it is. */
+            acknowledges?: null | boolean;
+            /** @description The same for the old primary, in case the step is undone. */
+            acknowledgesOldPrimary?: null | boolean;
         };
         /**
          * @description What a plan's step does.
@@ -2292,6 +2408,10 @@ export interface components {
             semiSyncWaitCount?: null | number;
             /** @description The timeout and wait point that the primary gets before it accepts writes; null leaves its own. */
             semiSyncSafety?: components["schemas"]["SemiSyncSafety"] | null;
+            /** @description The synchronous_standby_names that the placement requires on the new primary; null if it has no say. */
+            standbyNames?: null | string;
+            /** @description The site to which the primary moves; null if it stays at its own. */
+            site?: null | string;
             /** @description Whether the new primary's commits would be acknowledged; null if they would not wait for replicas. */
             commits?: components["schemas"]["CommitForecast"] | null;
             /** @description What an operator must do afterwards, because the recovery cannot; a sentence each. */
@@ -2347,6 +2467,8 @@ export interface components {
             hasSemiSyncPriorities?: boolean;
             /** @description A switchover cannot make the old primary a replica, as on PostgreSQL without an agent. */
             oldPrimaryStaysPrimary?: boolean;
+            /** @description The site to which an operator moves the primary; null keeps it at its own. */
+            site?: null | string;
         };
         /** @description One recovery of a cluster, from its opening to its acknowledgement. */
         RecoveryRecord: {
@@ -2739,6 +2861,21 @@ export interface components {
          * @enum {string}
          */
         ServerFlavor: "unknown" | "mySql" | "mariaDb" | "percona" | "postgreSql" | "openGauss" | "maxScale";
+        /** @description Where an operator has placed a server, and which roles it may take. */
+        ServerPlacement: {
+            /** @description The server. */
+            key: components["schemas"]["InstanceKey"];
+            /** @description The servers that can fail together with it; empty for the data center that probes detect. */
+            zone?: string;
+            /** @description Its site. Only the servers at the primary's site vote, acknowledge and are promoted automatically. */
+            site?: string;
+            /** @description Of otherwise equal candidates, the one with the highest priority is promoted. */
+            priority?: number;
+            /** @description It is never promoted. */
+            neverPromote?: boolean;
+            /** @description No commit waits for it. */
+            neverAcknowledge?: boolean;
+        };
         /**
          * @description What the words of a server about itself come to.
          * @enum {string}
@@ -2819,6 +2956,39 @@ export interface components {
          * @enum {string}
          */
         ShortfallPolicy: "block" | "degrade";
+        /** @description The standby site to which the primary moves. */
+        SiteBody: {
+            /** @description Its name. */
+            site: null | string;
+            /** @description How long a switch may stop writes; null for the cluster's budget. */
+            budgetMilliseconds?: null | number;
+            /** @description Accepts the loss of a promotion. */
+            confirm?: boolean;
+        };
+        /** @description One site of a cluster. */
+        SiteStatus: {
+            /** @description Its name. */
+            name: string;
+            /** @description The primary is there. Every other site is a standby site. */
+            isActive: boolean;
+            /** @description The primary, or the server that the others at a standby site follow; null for none. */
+            leader: components["schemas"]["InstanceKey"] | null;
+            /** @description Its servers, with the zones that are in effect. */
+            servers: components["schemas"]["ServerPlacement"][];
+            /** @description The replication lag of a standby site's leader; null if that is unknown, and for the active site. */
+            lagSeconds?: null | number;
+            /** @description What the primary had at its last probe and a standby site has not received, such as "3 transactions". Empty for nothing; null if that is unknown, and for the active site. */
+            unreplicated?: null | string;
+        };
+        /** @description The sites of a cluster, with the zones and rules of their servers. */
+        SitesView: {
+            /** @description The cluster. */
+            clusterId: string;
+            /** @description Only replicas outside the primary's zone acknowledge its commits. */
+            acrossZones: boolean;
+            /** @description The sites, the active one first. */
+            sites: components["schemas"]["SiteStatus"][];
+        };
         /** @description The decisions about a cluster. */
         StateView: {
             /** @description Epoch of the latest recovery. */

@@ -5,12 +5,14 @@ import { Name } from '../common/Name';
 import { useT } from '../i18n/I18n';
 import { ShownSetup } from '../setup/ShownSetup';
 import { Headline } from './headline/Headline';
+import { JobsSection } from './jobs/JobsSection';
 import { ActionsMenu } from './menu/ActionsMenu';
 import { ProtectionButton } from './ProtectionButton';
 import { AgentsSection } from './sections/AgentsSection';
 import { OperationsSection } from './sections/OperationsSection';
 import { RoutersSection } from './sections/RoutersSection';
 import { Servers } from './Servers';
+import { SitesSection } from './sites/SitesSection';
 import { useRunning } from './useRunning';
 
 /** The layout of a cluster's page. Each section fetches what else it needs. */
@@ -34,6 +36,8 @@ export function ClusterView({ detail }: { detail: ClusterDetail }) {
         <OperationsSection running={running} />
         <Servers detail={detail} />
         <div className="cluster-sections">
+          <JobsSection detail={detail} />
+          <SitesSection detail={detail} />
           <RoutersSection detail={detail} />
           <AgentsSection detail={detail} />
         </div>

@@ -64,6 +64,8 @@ function decisionsOf(i: InstanceView, t: Translate): Mark[] {
   if (i.isDemoted) marks.push(mark(t('label.demoted'), t('mark.demoted'), 'orange'));
   if (downtime) marks.push(mark(t('problems.downtimed'), t('mark.downtime', { until: clockText(downtime.endsAt), owner: downtime.owner, reason: downtime.reason }), 'gray'));
   if (i.maintenance) marks.push(mark(t('label.maintenance'), t('mark.maintenance', { owner: i.maintenance.owner, reason: i.maintenance.reason }), 'gray'));
+  if (i.site) marks.push(mark(t('sites.atSite', { site: i.site }), t(i.isAtStandbySite ? 'sites.atStandbySite' : 'sites.atSite', { site: i.site }), i.isAtStandbySite ? 'gray' : undefined));
+  if (i.zone && i.zone !== i.snapshot.dataCenter) marks.push(mark(t('sites.inZone', { zone: i.zone })));
   if (i.promotionRule !== 'neutral') marks.push(mark(t('mark.rule', { rule: t(`rule.${i.promotionRule}`) })));
   return marks;
 }

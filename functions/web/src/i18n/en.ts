@@ -4,6 +4,7 @@ import { findings } from './en-findings';
 import { groups } from './en-groups';
 import { guidance } from './en-guidance';
 import { setup } from './en-setup';
+import { sites } from './en-sites';
 import { steps } from './en-steps';
 import { work } from './en-work';
 
@@ -14,6 +15,7 @@ export const en = {
   ...groups,
   ...guidance,
   ...setup,
+  ...sites,
   ...steps,
   ...work,
   'app.title': 'Ham4Db',

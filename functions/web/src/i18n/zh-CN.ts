@@ -5,6 +5,7 @@ import { findingsZhCN } from './zh-CN-findings';
 import { groupsZhCN } from './zh-CN-groups';
 import { guidanceZhCN } from './zh-CN-guidance';
 import { setupZhCN } from './zh-CN-setup';
+import { sitesZhCN } from './zh-CN-sites';
 import { stepsZhCN } from './zh-CN-steps';
 import { workZhCN } from './zh-CN-work';
 
@@ -15,6 +16,7 @@ export const zhCN: Messages = {
   ...groupsZhCN,
   ...guidanceZhCN,
   ...setupZhCN,
+  ...sitesZhCN,
   ...stepsZhCN,
   ...workZhCN,
   'app.title': 'Ham4Db',

@@ -1,4 +1,5 @@
 import { Badge, Group, Text } from '@mantine/core';
+import type { ReactNode } from 'react';
 import { Name } from '../../common/Name';
 
 interface Props {
@@ -7,10 +8,11 @@ interface Props {
   color: string;
   /** Empty ones are left out. */
   lines: string[];
+  children?: ReactNode;
 }
 
 /** One item of a section's list: what it is, its state in a word, and details. */
-export function Entry({ name, state, color, lines }: Props) {
+export function Entry({ name, state, color, lines, children }: Props) {
   return (
     <li>
       <Group justify="space-between" gap="xs" wrap="nowrap" align="start">
@@ -18,6 +20,7 @@ export function Entry({ name, state, color, lines }: Props) {
         <Badge color={color} variant="light" tt="none" flex="none">{state}</Badge>
       </Group>
       {lines.filter(Boolean).map((line) => <Text key={line} size="xs" c="dimmed"><Name text={line} /></Text>)}
+      {children}
     </li>
   );
 }
