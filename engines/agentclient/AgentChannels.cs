@@ -42,7 +42,7 @@ internal sealed class AgentChannels : IDisposable
         {
             throw new InstanceUnreachableException(new(ProbeFailureKind.NotAllowed, refusal));
         }
-        // What stands in a host may not become another part of the address, behind the list's back.
+        // Characters in a host name must not become another part of the address, which would bypass the allow list.
         if (Uri.CheckHostName(agent.Host) == UriHostNameType.Unknown || agent.Port is < 1 or > 65535)
         {
             throw new InstanceUnreachableException(

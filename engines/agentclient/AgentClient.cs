@@ -155,7 +155,7 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
-    /// <summary>Has an agent apply the fault of a drill, which it later undoes by itself.</summary>
+    /// <summary>Has an agent apply the fault of a drill, which the agent later undoes.</summary>
     public Task<DrillAnswer> DrillAsync(
         AgentAddress agent,
         DrillRequest request,
@@ -254,12 +254,12 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
 
     /// <summary>
     /// Does an action and waits for its end. An agent that goes away after it has begun is asked again by the same id, which is not done twice and,
-    /// where its end interrupted it, is done anew.
+    /// where its end interrupted it, is repeated.
     /// </summary>
     /// <param name="agent">The agent.</param>
     /// <param name="request">What to do.</param>
     /// <param name="timeout">Bound for all of it.</param>
-    /// <param name="progress">Told of each change; null for nobody.</param>
+    /// <param name="progress">Receives each change; null for no reports.</param>
     /// <param name="cancellationToken">Gives up; the agent goes on.</param>
     /// <returns>The operation, which has succeeded.</returns>
     /// <exception cref="InstanceOperationException">It was refused, has failed, or has not ended in time and goes on.</exception>

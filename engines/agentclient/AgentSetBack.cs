@@ -81,7 +81,7 @@ public abstract class AgentSetBack(Engine engine, AgentClient client, IAgentDire
     }
 
     /// <inheritdoc/>
-    // Twice is as once, so that each time may have an id of its own: somebody may have lifted the fence in between.
+    // The fence is idempotent, so each attempt gets its own ID. An operator may have lifted the fence in between.
     public Task StopAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken) =>
         ActAsync(
             key,

@@ -98,7 +98,7 @@ public sealed class OpenGaussEngine : IDatabaseEngine
             {
                 return new(false, null, failure);
             }
-            // One that somebody has started does not serve yet, and its agent stops it as soon as it does.
+            // A server that was just started does not serve yet, and its agent stops it as soon as it does.
             if (
                 instance
                 is { Fenced: true }

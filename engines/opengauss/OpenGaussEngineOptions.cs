@@ -15,7 +15,7 @@ public sealed record OpenGaussEngineOptions
     /// <summary>Bound for a build.</summary>
     public TimeSpan BuildTimeout { get; init; } = TimeSpan.FromHours(24);
 
-    /// <summary>How long a standby is given to find its new source by itself.</summary>
+    /// <summary>How long a standby has to find its new source.</summary>
     public TimeSpan FollowTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>How long a change of a standby's connection lock is retried. A standby refuses the lock for some seconds after it has lost its source.</summary>
@@ -24,10 +24,10 @@ public sealed record OpenGaussEngineOptions
     /// <summary>How long a former primary that was started as a standby is given to follow the new one before it counts as one that cannot.</summary>
     public TimeSpan RejoinTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether a former primary that cannot follow the new one is built anew, which discards what it alone has.</summary>
+    /// <summary>Whether a former primary that cannot follow the new one is rebuilt, which discards its unreplicated transactions.</summary>
     public bool RebuildsOldPrimary { get; init; }
 
-    /// <summary>The longest pause between looks at a state that a server reaches by itself.</summary>
+    /// <summary>The longest pause between polls while a server changes its state.</summary>
     public TimeSpan Pause { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Regular expression whose first group on the host name is the data centre.</summary>

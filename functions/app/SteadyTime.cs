@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Ham4Db.Functions;
 
-/// <summary>The time by which a process waits. Somebody may set the machine's clock meanwhile, and a second would become an hour.</summary>
+/// <summary>A monotonic time for waits. With the wall clock, a step could turn a second into an hour.</summary>
 internal static class SteadyTime
 {
     // A process has one time provider. Marks of different providers cannot be compared.

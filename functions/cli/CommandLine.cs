@@ -83,7 +83,7 @@ internal static class CommandLine
         }
         catch (Exception exception)
         {
-            // Nobody foresaw it: whoever reports it has more from the whole than from a sentence.
+            // The error is unexpected, so a bug report needs the whole stack trace.
             await environment.Error.WriteLineAsync(
                 $"Internal error in ham4db: {SafeText.Clean(exception.ToString(), keepLines: true)}"
             );

@@ -175,7 +175,7 @@ internal sealed class OperationDesk
                 Revision = (found?.Operation.Revision ?? 0) + 1,
             };
 
-            // If the write fails, nobody runs the operation, and it must not keep all others out.
+            // If the write fails, the operation never runs, so it must not block the others.
             _store.SaveOperation(request.OperationId, new(JsonFormatter.Default.Format(operation), digest, 0, 0));
             _running = operation;
             _runningRequest = digest;

@@ -6,7 +6,7 @@ using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.OpenGaussAgent.Fencing;
 
-/// <summary>Stops a primary that must not write: a fenced one that somebody has started, and one that has lost everybody if its managers offer no write lease.</summary>
+/// <summary>Stops a fenced primary that was started again. If the managers offer no write lease, it also stops a primary that has lost them and its standbys.</summary>
 internal sealed class FenceGuard(
     AgentOptions options,
     IDatabase database,

@@ -211,7 +211,7 @@ internal static class AgentHost
         {
             return;
         }
-        // Whoever comes without the right one is told so by the gate, in a status that a caller understands.
+        // The access gate rejects a caller without the right certificate, with a status that the caller can interpret.
         https.ClientCertificateMode = ClientCertificateMode.AllowCertificate;
         https.AllowAnyClientCertificate();
     }

@@ -7,7 +7,7 @@ using Ham4Db.OpenGaussAgent.Rebuilding;
 
 namespace Ham4Db.OpenGaussAgent.Hosting;
 
-/// <summary>The instance with what the agent itself knows of it. Callers at the same time share one look.</summary>
+/// <summary>Describes the instance, with the agent's own state added. Concurrent callers share one query.</summary>
 internal sealed class InstanceDescriber(
     AgentOptions options,
     IDatabase database,
@@ -112,7 +112,7 @@ internal sealed class InstanceDescriber(
                     _silentSince = time.GetTimestamp();
                 }
                 _lookAfter = desk.Ended;
-                // Nobody's going away may end it for the others; it is bounded by the commands' own limits.
+                // One caller's cancellation must not end the query for the others. The commands' own timeouts limit it.
                 _look = database.DescribeAsync(members: false, CancellationToken.None);
             }
 

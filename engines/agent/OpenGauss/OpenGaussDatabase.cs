@@ -234,7 +234,7 @@ internal sealed class OpenGaussDatabase(
     public async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken) =>
         FollowedSource.Of(await DescribeAsync(members: false, cancellationToken));
 
-    // Whoever starts openGauss chooses its role, and no file can override that. The agent's fence takes this place.
+    // The start command chooses the role of openGauss, and no file can override that. The agent's fence is used instead.
     public bool StartsReadOnly(int pid) => false;
 
     public void BlockRestart() { }

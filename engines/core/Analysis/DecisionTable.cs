@@ -6,7 +6,7 @@ namespace Ham4Db.Core.Analysis;
 
 /// <summary>
 /// The verdicts of the failure analysis: the first line whose condition holds wins. The order and the conditions are orchestrator's, because
-/// dashboards and runbooks rest on them (what differs: <see cref="AnalysisInput.Replicating"/>, and that a cluster in which nobody takes writes is never well); so a co-primary that no co-primary line fits falls through to the lines of intermediate primaries.
+/// dashboards and runbooks rest on them (what differs: <see cref="AnalysisInput.Replicating"/>, and that a cluster without a writable server is never healthy); so a co-primary that no co-primary line fits falls through to the lines of intermediate primaries.
 /// </summary>
 static class DecisionTable
 {

@@ -148,7 +148,7 @@ public static class FailureAnalysis
                     topology.CanonicalKey(m.Key) == m.Key && topology.IsPrimary(m.Key) && !topology.IsCoPrimary(m.Key)
                 )
                 .Select(m => m.Key)
-                // Whether there are two or more is all that anybody asks.
+                // Callers only need to know whether there are two or more.
                 .Take(3),
         ];
 

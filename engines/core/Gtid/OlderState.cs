@@ -170,7 +170,7 @@ public static class OlderState
         );
 
     /// <summary>
-    /// Whether a standby of a primary with an older state has written that one's log over its own: it begins anew with its last segment whenever it connects. It has all rows still,
+    /// Whether a standby of a primary with an older state has written that one's log over its own: it restarts from its last segment whenever it connects. It has all rows still,
     /// but it does not survive a promotion, which reads the last record again.
     /// </summary>
     public static bool IsOverwritten(InstanceSnapshot standby) =>

@@ -251,7 +251,7 @@ public static class HealthVerdict
 
     private static IEnumerable<HealthReason> OfFailover(HealthFacts facts)
     {
-        // The signs may be leftovers, and then nobody would replace a dead primary.
+        // The signs may be leftovers, and then no manager would replace a dead primary.
         if (OtherManagers.Explain(facts.Topology) is { } managed)
         {
             yield return new(

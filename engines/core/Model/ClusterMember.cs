@@ -116,7 +116,7 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>A failover took its role away; it must not be writable until it has rejoined.</summary>
     public bool IsDemoted { get; init; }
 
-    /// <summary>It is demoted, nobody has seen it read-only since, and it is not known to be down.</summary>
+    /// <summary>It is demoted, no probe has seen it read-only since, and it is not known to be down.</summary>
     public bool IsUnfenced { get; init; }
 
     /// <summary>An operator took it out of the cluster while the primary kept working, so it is no rival of a primary.</summary>

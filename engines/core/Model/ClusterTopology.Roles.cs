@@ -15,7 +15,7 @@ public sealed partial class ClusterTopology
     /// <summary>The address under which a server is treated where it is known under several (same server id, number and reported name); else the key itself.</summary>
     public InstanceKey CanonicalKey(InstanceKey key) => _graph.CanonicalKey(key);
 
-    /// <summary>Whether the instance replicates from nobody (a detached replica counts, as for orchestrator) and is no secondary of a group.</summary>
+    /// <summary>Whether the instance has no source and is not a secondary of a group. As in orchestrator, a detached replica has no source.</summary>
     public bool IsPrimary(InstanceKey key) =>
         Members.TryGetValue(CanonicalKey(key), out var member)
         && ReplicatesFromNobody(member)
@@ -80,7 +80,7 @@ public sealed partial class ClusterTopology
         Members
             .Values.Where(m => CanonicalKey(m.Key) == m.Key && (IsPrimary(m.Key) || IsCoPrimary(m.Key)))
             .Select(m => (Member: m, Below: DescendantsOf(m.Key).Count))
-            // A detached replica that nobody follows was put aside on purpose: it is in charge of nothing.
+            // A detached replica without replicas was set aside on purpose, so it is not a primary.
             .Where(c => c.Below > 0 || c.Member.Snapshot.Replication?.IsDetached != true)
             .OrderBy(c => c.Member is { HasDeparted: true } or { IsRebuilding: true } && c.Below == 0)
             .ThenBy(c => c.Member.IsDemoted)

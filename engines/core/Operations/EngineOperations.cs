@@ -36,7 +36,7 @@ public static class EngineOperations
         "build",
     ];
 
-    /// <summary>A standby of openGauss finds its source by itself: it is not pointed anywhere.</summary>
+    /// <summary>An openGauss standby finds its source automatically, so it cannot be repointed.</summary>
     static readonly string[] SelfFinding =
     [
         "start-replica",

@@ -56,10 +56,10 @@ sealed class FailoverContext
     /// <summary>Everything below the old primary.</summary>
     public IReadOnlyList<ClusterMember> Tree { get; }
 
-    /// <summary>Reachable co-primaries that accept writes: whoever else is promoted would be one writable primary too many.</summary>
+    /// <summary>Reachable co-primaries that accept writes. Promoting any other server would add a second writable primary.</summary>
     public IReadOnlyList<ClusterMember> WritableCoPrimaries { get; }
 
-    /// <summary>Whether errant transactions are put up with because otherwise nobody could be promoted.</summary>
+    /// <summary>Whether errant transactions are tolerated because no replica could be promoted otherwise.</summary>
     public bool AcceptsErrant { get; init; }
 
     /// <summary>The old primary of a protected term has returned without transactions that it had.</summary>
@@ -141,12 +141,12 @@ sealed class FailoverContext
                     && (AcceptsErrant || !TransactionsOf(m).HasErrant)
                 )
                 .Select(m => (Member: m, Offer: OfferOf(m)!))
-                // MariaDB does not log what filters leave out, so that nobody can go on there.
+                // MariaDB does not log what its filters omit, so no replica can continue from that log.
                 .Where(o =>
                     o.Offer?.Kind == kind
                     && !(kind == GtidKind.MariaDb && o.Member.Snapshot.Replication is { HasFilters: true })
                 )
-                // One that leaves tables out hands on transactions without their rows: only where nobody else has them.
+                // A filtered replica passes on transactions without their rows, so it is used only if no other server has them.
                 .OrderBy(o => o.Member.Snapshot.Replication?.HasFilters == true)
                 .ThenBy(o => known.CountBeyond(o.Offer))
                 .ThenBy(o => o.Member.Key),
@@ -163,7 +163,7 @@ sealed class FailoverContext
         return offered;
     }
 
-    // What a sibling has only received helps nobody unless its applier gets through it now.
+    // What a sibling has only received is useless unless its applier can apply it now.
     // A PostgreSQL standby also sends WAL that it has not replayed.
     GtidSet? OfferOf(ClusterMember sibling) =>
         sibling.Key.Engine == DatabaseEngine.PostgreSql

@@ -7,7 +7,7 @@ namespace Ham4Db.Core.Planning;
 static class PlanSteps
 {
     /// <summary>
-    /// Fence, cut everybody off the old primary so that nothing arrives any more, catch up, promote, and only then move the others: the cluster is
+    /// Fence, disconnect all replicas from the old primary so that nothing more arrives, catch up, promote, and only then move the others: the cluster is
     /// writable before the slowest replica has been moved. Replicas of reachable intermediates stay where they are.
     /// </summary>
     public static IReadOnlyList<PlanStep> AfterLoss(CandidateAssessment candidate)
@@ -195,7 +195,7 @@ static class PlanSteps
     static PlanStep Detach(InstanceKey key, InstanceKey source, int stage) =>
         new(stage, PlanStepKind.Detach, key, source, $"Detach {key} from {source}: it is left behind.");
 
-    /// <summary>Nobody waits for replicas that are far behind on purpose: they move last.</summary>
+    /// <summary>Replicas that are delayed on purpose move last, so that they delay no other step.</summary>
     static IEnumerable<PlanStep> Repoints(CandidateAssessment candidate, int stage) =>
         candidate
             .Followers.Select(m =>
@@ -229,7 +229,7 @@ static class PlanSteps
         };
     }
 
-    /// <summary>Whoever was or may still be a writable primary: the lost one, those that lost the role before, and co-primaries that cannot be reached.</summary>
+    /// <summary>The servers that were or may still be writable primaries: the lost one, earlier demoted ones, and unreachable co-primaries.</summary>
     static IEnumerable<PlanStep> Fences(FailoverContext context) =>
         context
             .Topology.Members.Values.Where(m => context.Topology.CanonicalKey(m.Key) == m.Key && NeedsFence(context, m))
@@ -247,7 +247,7 @@ static class PlanSteps
         {
             return context.Kind == RecoveryKind.DeadPrimary;
         }
-        // Nobody who is healthy waits for one that does not answer.
+        // A healthy replica must not wait for an unreachable one.
         if (context.Kind == RecoveryKind.PlannedTakeover && !member.IsLastCheckValid)
         {
             return false;

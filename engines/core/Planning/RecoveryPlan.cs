@@ -14,10 +14,10 @@ public sealed record RecoveryPlan : StoredRecord
     /// <summary>Settings of the old and the new primary that can lose rows, or keep a failover from happening.</summary>
     public IReadOnlyList<InstanceRisk> Risks { get; init; } = [];
 
-    /// <summary>Who is ready to take over if the candidate keeps everybody waiting; null for nobody.</summary>
+    /// <summary>The replica to promote instead if the candidate takes too long; null for none.</summary>
     public InstanceKey? Alternative { get; init; }
 
-    /// <summary>Whose replication filters left out rows that the new primary lacks for that, though it counts the transactions as done; null for nobody.</summary>
+    /// <summary>The replica whose filters omitted rows that the new primary therefore lacks, although it has their GTIDs; null for none.</summary>
     public InstanceKey? FilteredBy { get; init; }
 
     /// <summary>The instance that it is about: the primary that loses its role, the source that is lost, or the primary whose settings change.</summary>

@@ -78,7 +78,7 @@ public static partial class RecoveryPlanner
             : null;
     }
 
-    /// <summary>Why nothing is changed in a cluster that somebody else looks after; null when nobody does. One member that says so speaks for all.</summary>
+    /// <summary>Why a cluster that another tool manages is not changed; null if there is no such tool. A sign on one member is enough.</summary>
     static PlanBlocker? ManagedElsewhere(ClusterTopology topology) =>
         topology.Members.Values.FirstOrDefault(member => OtherManagers.Of(member).Length > 0) is { } managed
             ? new(

@@ -33,7 +33,7 @@ public static partial class RecoveryPlanner
 
     /// <summary>
     /// Picks the successor. Someone who was asked for is taken if that is possible at all; the policy may still block the plan.
-    /// When everybody is out because of errant transactions, those are put up with rather than a cluster without a primary: most are a monitoring agent's, and
+    /// If errant transactions exclude every candidate, they are tolerated so that the cluster gets a primary: most are a monitoring agent's, and
     /// change nothing. Only a policy that allows no loss leaves that to a person.
     /// </summary>
     static RecoveryPlan Choose(RecoveryPlan plan, FailoverContext context, InstanceKey? requested)
@@ -224,7 +224,7 @@ public static partial class RecoveryPlanner
                 chosen.Member.Snapshot
             );
 
-    // A stopped channel is a leftover that nobody misses.
+    // A stopped channel is a leftover, so losing it does no harm.
     static IEnumerable<string> OutsideChannels(CandidateAssessment chosen) =>
         chosen
             .Context.Old.Snapshot.OtherChannels.Where(channel => channel.Receiver != ReplicationThreadState.Stopped)
@@ -298,7 +298,7 @@ public static partial class RecoveryPlanner
             ],
         };
 
-    /// <summary>Other primaries, also of a circle apart, that are reachable and accept writes. Demoted ones are fenced instead, and a detached replica serves nobody.</summary>
+    /// <summary>Other reachable primaries that accept writes, including those of a separate circle. Demoted ones are fenced instead, and detached replicas do not count.</summary>
     static IReadOnlyList<InstanceKey> OtherWritablePrimaries(FailoverContext context) =>
         [
             .. context

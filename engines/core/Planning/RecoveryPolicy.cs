@@ -61,7 +61,7 @@ public sealed record RecoveryPolicy
     /// <summary>Check that replication filters of source and replica agree.</summary>
     public bool VerifyReplicationFilters { get; init; }
 
-    /// <summary>A lost co-primary is replaced by the other one or by nobody.</summary>
+    /// <summary>Only the other co-primary may replace a lost co-primary.</summary>
     public bool CoPrimaryMustPromoteOther { get; init; }
 
     /// <summary>Replicas that are left behind are detached from their lost source.</summary>

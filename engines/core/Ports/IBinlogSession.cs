@@ -13,7 +13,7 @@ public interface IBinlogSession : IUnfencedBinlog
 
     /// <summary>
     /// Writes each of the named transactions as one without content, so that replicas take it for done. What the server has already executed stays as it is.
-    /// On MariaDB, whose positions know only the last transaction of a domain, a statement without effect stands in, and it must be ahead of the server's own position there.
+    /// On MariaDB, whose positions know only the last transaction of a domain, a statement without effect is used instead, and it must be ahead of the server's own position there.
     /// </summary>
     Task InjectEmptyTransactionsAsync(IReadOnlyList<string> gtids, CancellationToken cancellationToken);
 

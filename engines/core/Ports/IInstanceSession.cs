@@ -89,7 +89,7 @@ public partial interface IInstanceSession : IUnfencedSession
     Task<bool> KillQueryAsync(long connectionId, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Puts the replica aside: its source's host gets <see cref="InstanceKey.DetachedPrefix"/> in front, so that it cannot follow anybody by accident.
+    /// Puts the replica aside: its source's host gets <see cref="InstanceKey.DetachedPrefix"/> in front, so that it cannot reconnect by accident.
     /// Port, account, TLS settings and the way it positions itself stay. Replication is left stopped; what was received and not yet applied is
     /// fetched again after <see cref="ReattachAsync"/>. Nothing happens where the replica is detached already.
     /// </summary>

@@ -23,7 +23,7 @@ public interface IStandbyRebuilder
     /// <summary>Undoes <see cref="HoldAsync"/> for the same order, including a request that is still on its way.</summary>
     Task ReleaseAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken);
 
-    /// <summary>Stops it hard, and keeps it from being a primary whoever starts it.</summary>
+    /// <summary>Kills the server, and keeps it from being a primary however it is started.</summary>
     Task StopAsync(InstanceKey key, SetBackOrder order, CancellationToken cancellationToken);
 
     /// <summary>Starts it as a standby with the data that it has.</summary>

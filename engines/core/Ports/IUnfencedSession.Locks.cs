@@ -18,10 +18,10 @@ public partial interface IUnfencedSession
     /// <summary>Has the server end this session, and with it its locks, when nothing was heard of it for that long; zero for no bound. Nothing happens on servers that cannot.</summary>
     Task LimitSilenceAsync(TimeSpan silence, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Who holds a named lock: account, address and program, as far as the server tells. Empty when nobody does, or it does not tell.</summary>
+    /// <summary>The account, address and program that hold a named lock, as far as the server reports them; empty if it is free or they are unknown.</summary>
     Task<string> DescribeLockHolderAsync(string name, CancellationToken cancellationToken) => Task.FromResult("");
 
-    /// <summary>Ends the other sessions that hold any of these locks, such as a <see cref="LockMark"/>, and nobody else's.</summary>
+    /// <summary>Kills only the other sessions that hold any of these locks, such as a <see cref="LockMark"/>.</summary>
     /// <returns>Whether there were any.</returns>
     Task<bool> EndLockHoldersAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) =>
         Task.FromResult(false);

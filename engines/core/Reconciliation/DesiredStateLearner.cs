@@ -86,7 +86,7 @@ public static class DesiredStateLearner
         var settings = primary.Snapshot.SemiSync;
         var observed = settings.CountRequired();
 
-        // Whoever releases the commits during a shortfall does so until the replicas are back.
+        // An operator who releases the commits during a shortfall means that only until the replicas are back.
         var available = AcknowledgingReplicas.Of(topology, primary).Count;
         if (available < desired.Acknowledgers)
         {

@@ -11,7 +11,7 @@ namespace Ham4Db.Core.Reconciliation;
 /// <param name="StandbyNames">The same as PostgreSQL's synchronous_standby_names; empty elsewhere.</param>
 internal sealed record DurabilityDifference(Difference Difference, int Count, string StandbyNames)
 {
-    // Until a replica has caught up, it does not hold the commits that nobody acknowledged.
+    // Until a replica has caught up, it lacks the commits that completed without an acknowledgment.
     private const long CaughtUpLagSeconds = 1;
 
     /// <summary>The difference on a primary that answers; null for none.</summary>

@@ -249,7 +249,7 @@ internal sealed class ConnectionOpener(MySqlEngineOptions options)
         var account = options.AccountFor?.Invoke(key) ?? new MySqlAccount(options.User, options.Password);
         var builder = new MySqlConnectionStringBuilder
         {
-            // Where the certificate has to name the host nobody else gets a password, wherever the name leads by now.
+            // If the certificate must name the host, no other server gets the password, even if the name now resolves elsewhere.
             Server =
                 addresses is null || tlsMode == TlsMode.VerifyHost
                     ? key.Host

@@ -37,7 +37,7 @@ internal sealed class InstanceMemory
     /// <summary>The newest epoch that its agent has heard of.</summary>
     public ulong Epoch { get; set; }
 
-    /// <summary>Who else decides over the roles of its cluster; empty for nobody.</summary>
+    /// <summary>The other tool that manages the roles in its cluster; empty for none.</summary>
     public string Manager { get; set; } = "";
 
     /// <summary>What is known of its cluster.</summary>

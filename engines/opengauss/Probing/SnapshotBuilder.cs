@@ -5,7 +5,7 @@ using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Engines.OpenGauss.Probing;
 
-/// <summary>Makes a snapshot of what an agent tells of its instance.</summary>
+/// <summary>Builds a snapshot from an agent's description of its instance.</summary>
 internal sealed class SnapshotBuilder(
     OpenGaussEngineOptions options,
     InstanceKey key,
@@ -118,7 +118,7 @@ internal sealed class SnapshotBuilder(
         var source = _neighbours.SourceOf(instance.Receiver?.Channel) ?? memory.Source ?? _neighbours.GuessPrimary();
         return new ReplicationStatus
         {
-            // One that is cut off and of whom nobody knows whom it belongs to is shown as put aside, and never taken for a primary of its own.
+            // A disconnected standby with an unknown source is shown as detached, so that it is never treated as a primary.
             Source = source
                 ?? new InstanceKey(DatabaseEngine.OpenGauss, InstanceKey.DetachedPrefix + "unknown", key.Port),
             Receiver = Receiver(isConnected),

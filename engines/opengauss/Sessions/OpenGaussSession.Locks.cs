@@ -39,7 +39,7 @@ internal sealed partial class OpenGaussSession
     }
 
     /// <inheritdoc/>
-    /// <remarks>Without a lease the agent itself is the lock: it does one action at a time, and refuses whoever has an older epoch than it has heard of.</remarks>
+    /// <remarks>Without a lease, the agent itself is the lock: it runs one action at a time, and refuses an epoch older than the newest that it has seen.</remarks>
     public async Task<bool> TryLockAsync(string name, TimeSpan wait, CancellationToken cancellationToken)
     {
         if (_lease.Length == 0)
@@ -86,7 +86,7 @@ internal sealed partial class OpenGaussSession
         {
             return false;
         }
-        // A promotion outlives the leases of a manager that has died, and its instance is no primary yet that anybody could see.
+        // A promotion outlives the leases of a manager that has died, and its instance is not visible as a primary yet.
         string[] promotions =
         [
             state.Promotion,

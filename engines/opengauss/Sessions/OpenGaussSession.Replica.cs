@@ -6,7 +6,7 @@ using AgentAction = Ham4Db.OpenGaussAgent.Protocol.Action;
 
 namespace Ham4Db.Engines.OpenGauss.Sessions;
 
-/// <content>Following a source. A standby of openGauss knows all nodes and finds its primary by itself, a cascade standby a standby.</content>
+/// <content>Following a source. An openGauss standby knows all nodes and finds its primary automatically; a cascade standby finds a standby.</content>
 internal sealed partial class OpenGaussSession
 {
     /// <inheritdoc/>

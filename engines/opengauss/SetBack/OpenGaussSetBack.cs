@@ -12,7 +12,7 @@ namespace Ham4Db.Engines.OpenGauss.SetBack;
 
 /// <summary>
 /// Sets a former primary back by the agent on its host. openGauss itself compares logs when a standby connects: one that follows with the data that it has
-/// had nothing of its own. One that cannot is built anew (gs_ctl build) if that was decided, by a person or by the configuration: what it alone has cannot be counted.
+/// had nothing of its own. One that cannot is rebuilt (gs_ctl build) only if an operator or the configuration allows it, because its unreplicated transactions cannot be counted.
 /// </summary>
 internal sealed class OpenGaussSetBack(
     AgentClient client,

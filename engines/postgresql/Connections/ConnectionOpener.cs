@@ -183,7 +183,7 @@ internal sealed class ConnectionOpener(PostgreSqlEngineOptions options)
             Enlist = false,
             Multiplexing = false,
             IncludeErrorDetail = false,
-            // Callers wait no longer than they want; an attempt that was given up ends by itself.
+            // A caller waits only for its own timeout. The abandoned attempt ends later.
             Timeout = 30,
             CommandTimeout = 0,
             // A server that hangs does not answer a request to cancel either.

@@ -39,7 +39,7 @@ internal sealed partial class PostgreSqlSession
         [
             .. others.Union(await NamesOfStandbysAsync(cancellationToken), StringComparer.OrdinalIgnoreCase),
         ];
-        // Nobody is known who could acknowledge: a commit is to wait all the same.
+        // No known standby could acknowledge, but commits must still wait.
         if (names.Count == 0)
         {
             names.Add("no-standby-is-known");

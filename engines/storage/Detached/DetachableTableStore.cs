@@ -4,11 +4,11 @@ namespace Ham4Db.Storage;
 
 /// <summary>
 /// A store that several processes share, with a copy on this machine that takes its place while it cannot be reached. What was changed meanwhile is merged into the shared store
-/// when it is back. Others that are cut off go on as well, each with a copy of his own: whoever acts on what he reads here must see to it that two of them do no harm.
+/// when it is back. Other disconnected managers continue with their own copies, so code that acts on this data must be safe when two managers run it.
 /// </summary>
 public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDisposable
 {
-    // Positions of the shared store are the same for everybody, until it was left once.
+    // Positions in the shared store are the same for all managers, until this one has been disconnected once.
     private const int GenerationBits = 44;
 
     /// <summary>After so long without an answer the copy is used. A store whose own primary is replaced may take no longer.</summary>

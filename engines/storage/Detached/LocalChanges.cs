@@ -52,7 +52,7 @@ internal sealed class LocalChanges(ITableStore local, CopiedTables tables)
         }
     }
 
-    /// <summary>Merges everything into the shared store, while nobody changes the copy. Where it breaks off, the next time goes on.</summary>
+    /// <summary>Merges all changes into the shared store while the copy is locked. An interrupted merge resumes at the next attempt.</summary>
     public async Task MergeAsync(ITableStore shared, CancellationToken ct)
     {
         var rows = await local.QueryAsync(Table, new RowRange(), ct).ToListAsync(ct);

@@ -9,7 +9,7 @@ internal sealed class MySqlDialect : SqlDialect
     // A group of the largest contents, three bytes a character, with its keys and the log of changes.
     private const long NeededPacket = 4 * 1024 * 1024;
 
-    // Longer than the pool keeps a session that nobody uses.
+    // Longer than the pool keeps an idle session.
     private const int IdleSeconds = 600;
 
     private static readonly string Rest = $"SET SESSION wait_timeout = {IdleSeconds}";
@@ -86,7 +86,7 @@ internal sealed class MySqlDialect : SqlDialect
             : $"it has max_allowed_packet = {packet}, and the store needs {NeededPacket} or more: set it in the server's configuration";
     }
 
-    // MariaDB's Galera tells of a transaction that another node undid by an error, which is lost where it comes between two statements of one packet: the commit seems to succeed.
+    // Galera reports a transaction that another node rolled back with an error. Between two statements of one packet that error is lost, and the commit seems to succeed.
     public override async Task<bool> IsOneByOneAsync(DbConnection connection) =>
         await IsGaleraAsync((MySqlConnection)connection, CancellationToken.None);
 
@@ -108,7 +108,7 @@ internal sealed class MySqlDialect : SqlDialect
             : mysql.ErrorCode switch
             {
                 MySqlErrorCode.LockDeadlock or MySqlErrorCode.LockWaitTimeout => SqlFault.Again,
-                // It was silent for too long in a transaction; on another node of Galera somebody was quicker.
+                // The transaction was idle for too long, or another Galera node committed first.
                 (MySqlErrorCode)4031 or MySqlErrorCode.DuplicateKeyEntry => SqlFault.Again,
                 MySqlErrorCode.UnknownDatabase => SqlFault.NoSchema,
                 MySqlErrorCode.NoSuchTable => SqlFault.NoTable,

@@ -34,7 +34,7 @@ internal sealed class PostgreSqlDialect : SqlDialect
 
     public override string OrLeaveState => "ON CONFLICT (id) DO NOTHING";
 
-    // Two that make the same table at the same moment would meet in the catalogue; the number is nobody else's.
+    // Two managers that create the same table concurrently would conflict in the catalog. No other program uses this lock number.
     public override IReadOnlyList<string> Formats =>
         [
             """

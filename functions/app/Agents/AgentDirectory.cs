@@ -80,7 +80,7 @@ public sealed class AgentDirectory(
                             : new Entry(row, row.SeenAt >= entry.Present.SeenAt ? row : entry.Present)
                 );
             }
-            // Somebody else has forgotten it, unless it was written while the rows were read.
+            // Another manager has forgotten it, unless it was written while the rows were read.
             foreach (var (id, entry) in _entries.ToList())
             {
                 if (!rows.ContainsKey(id) && entry.Stored.SeenAt < now - ReadEvery)
@@ -120,7 +120,7 @@ public sealed class AgentDirectory(
         ];
 
     /// <inheritdoc/>
-    /// <remarks>What is known may be some seconds old, and in a process that has just begun it is nothing: whoever depends on it refreshes it first.</remarks>
+    /// <remarks>The data may be some seconds old, and is empty in a process that has just started. A caller that depends on it refreshes it first.</remarks>
     public AgentAddress? Find(InstanceKey key)
     {
         if (time.GetSteadyNow() - _readAt >= ReadEvery)
@@ -244,7 +244,7 @@ public sealed class AgentDirectory(
         }
         catch (StoreUnavailableException)
         {
-            // Whoever asks again tries again.
+            // The next caller retries.
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class AgentReportRules(AllowList allowed, Ham4DbOptions options)
     private const int MaxText = 200;
     private const int MaxAddress = 255;
 
-    /// <summary>Checks what can be checked without asking anybody.</summary>
+    /// <summary>Makes the checks that need no request.</summary>
     /// <exception cref="OperationException">It names the first thing that is wrong, and what is allowed.</exception>
     public void Check(AgentReport report)
     {

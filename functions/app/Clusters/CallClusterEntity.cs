@@ -35,7 +35,7 @@ public static class CallClusterEntity
     /// <param name="input">Its input.</param>
     /// <param name="cancellationToken">Ends the wait; the operation may still run.</param>
     /// <exception cref="InvalidOperationException">The operation failed; the message says why.</exception>
-    /// <exception cref="StoreUnavailableException">Nobody can say yet whether it was done.</exception>
+    /// <exception cref="StoreUnavailableException">It is not known yet whether the call took effect.</exception>
     public static async Task<T?> CallAsync<T>(
         FleetStore store,
         DurableTaskClient client,

@@ -14,8 +14,8 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Clusters;
 
 /// <summary>
-/// The single writer of a cluster's decisions. They are kept in the store, where everybody reads them, and each is written only on top of what it
-/// was made from: of two deployments that share a store and decide at once, one decides and the other decides anew on what the first has written.
+/// The single writer of a cluster's decisions. They are kept in the store, where all managers read them, and each is written only on top of what it
+/// was made from: of two deployments that share a store and decide concurrently, one succeeds and the other decides again from the new state.
 /// Every operation may run twice with the same input and ends in the same state, wherever the process died in the first run.
 /// </summary>
 public sealed partial class ClusterEntity(
@@ -140,7 +140,7 @@ public sealed partial class ClusterEntity(
         }
     }
 
-    /// <summary>Gives a primary its role back that a recovery had taken before it was left open: nobody else has it.</summary>
+    /// <summary>Gives the role back to a primary whose recovery was abandoned before it promoted another server.</summary>
     public async Task ReturnRole(string uid) =>
         await DecideAsync(state => DemotionTransitions.ReturnRole(state, uid, Now));
 
@@ -348,7 +348,7 @@ public sealed partial class ClusterEntity(
     /// <inheritdoc/>
     protected override ClusterEntityState InitializeState(TaskEntityOperation entityOperation) => new("");
 
-    // The self-test is nobody's recovery.
+    // The self-test is not a real recovery.
     private Task RecordAsync(RecoveryRecord recovery) =>
         recovery.ClusterId == RecoveryRequest.SelfTestClusterId
             ? Task.CompletedTask
@@ -489,7 +489,7 @@ public sealed partial class ClusterEntity(
         }
     }
 
-    // Loads, applies, saves; again when somebody else saved first. A transition that returns the state it was given writes nothing.
+    // Retries if another manager saved first. A transition that returns its input writes nothing.
     private async Task<ClusterState> DecideAsync(Func<ClusterState, Task<ClusterState>> decide)
     {
         while (true)

@@ -23,7 +23,7 @@ public static class RecoveryGate
     public static readonly TimeSpan AbandonedAfter = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Ends an open recovery on which nobody works any more: one that this deployment opened (it runs one at a time, and now wants another), or an old one
+    /// Ends an abandoned recovery: one that this deployment opened (it runs one at a time, and now wants another), or an old one
     /// of a deployment that is lost, when a person forces the next. Should its owner live after all, the new epoch stops it before its next change.
     /// </summary>
     /// <param name="state">Decisions about the cluster.</param>
@@ -40,7 +40,7 @@ public static class RecoveryGate
         return isAbandoned ? EndLeft(state, active, now) : state;
     }
 
-    /// <summary>Ends an open recovery on which nobody works any more.</summary>
+    /// <summary>Ends an abandoned recovery.</summary>
     /// <param name="state">Decisions about the cluster.</param>
     /// <param name="active">The open recovery.</param>
     /// <param name="now">The time (UTC).</param>
@@ -81,7 +81,7 @@ public static class RecoveryGate
                 active.Uid
             );
         }
-        // A dead primary waits for nobody; a takeover that somebody plans can.
+        // A failover cannot wait, but a switchover can.
         if (
             request.Kind == RecoveryKind.PlannedTakeover
             && state.ActiveOperation is { } operation
@@ -178,7 +178,7 @@ public static class RecoveryGate
         return isLossless ? BackOff.After(count, FirstPause, LongestPause) : null;
     }
 
-    /// <summary>Whether an earlier recovery is a reason not to begin one by itself. What moves replicas never holds back what gives a cluster a primary.</summary>
+    /// <summary>Whether an earlier recovery blocks an automatic one. A recovery that moves replicas never blocks one that gives a cluster a primary.</summary>
     private static bool HoldsBack(RecentRecovery earlier, RecoveryRequest request) =>
         request.Kind switch
         {
@@ -193,7 +193,7 @@ public static class RecoveryGate
             RecoveryKind.DeadPrimary => earlier.Kind == RecoveryKind.DeadPrimary,
             RecoveryKind.DeadIntermediate or RecoveryKind.DeadGroupMember => earlier.Kind == RecoveryKind.DeadPrimary
                 || earlier.Kind.ReplacesSource(),
-            // Each restart needs its own recovery, and nobody is being overruled.
+            // Each restart needs its own recovery, and this overrides no operator's decision.
             RecoveryKind.ReadOnlyPrimary when request.FollowsRestart && earlier.Status == RecoveryStatus.Succeeded =>
                 false,
             _ => earlier.Kind == request.Kind && earlier.Failed == request.Primary,

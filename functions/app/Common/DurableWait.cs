@@ -51,7 +51,7 @@ public static class DurableWait
         finally
         {
             await told.CancelAsync();
-            // Nobody waits for it any more, however it ends.
+            // The task is abandoned, so its outcome is ignored.
             await ((Task)end).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
             );

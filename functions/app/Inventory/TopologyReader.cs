@@ -277,7 +277,7 @@ public sealed class TopologyReader(
         return new ClusterTopology(clusterId, related, alias) { FormerAlias = state.FormerAlias, Desired = desired };
     }
 
-    // A demoted primary replicates from nobody: what only it has was found when it was to rejoin.
+    // A demoted primary has no source, so its errant transactions come from its attempt to rejoin.
     private static string? Errant(ClusterTopology topology, ClusterMember member, ClusterState state)
     {
         var demoted =
@@ -289,7 +289,7 @@ public sealed class TopologyReader(
             return ErrantTransactions.Find(topology, member.Key);
         }
 
-        // A server that has diverged has something of its own, even if nobody could list it.
+        // A server that has diverged has errant transactions, even if they could not be listed.
         return demoted.ErrantGtidSet is "" ? null : demoted.ErrantGtidSet;
     }
 

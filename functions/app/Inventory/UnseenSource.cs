@@ -4,7 +4,7 @@ using Ham4Db.Functions.State.Clusters;
 namespace Ham4Db.Functions.Inventory;
 
 /// <summary>
-/// The member that stands for a source which nobody here has ever seen: the manager was started for the first time after it had died. Its replicas name it and
+/// The member that represents a source that this manager has never reached: the manager was started for the first time after it had died. Its replicas name it and
 /// cannot reach it, and without it they would be three clusters with nothing wrong.
 /// </summary>
 public static class UnseenSource
@@ -27,7 +27,7 @@ public static class UnseenSource
                 Flavor = replica.Flavor,
                 Version = replica.Version,
                 LogBin = true,
-                // Where it stood is not known, and must not forbid that somebody beside its replicas takes over.
+                // Its data center is unknown, and must not forbid the promotion of one of its replicas.
                 DataCenter = replica.DataCenter,
                 Region = replica.Region,
                 Environment = replica.Environment,

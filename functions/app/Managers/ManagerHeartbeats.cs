@@ -5,8 +5,8 @@ using Ham4Db.Storage;
 namespace Ham4Db.Functions.Managers;
 
 /// <summary>
-/// The managers that share this store. Each gives a sign of life every second and sees whose moves. What one knows of another is worth nothing while it cannot read the store
-/// itself: then nobody is taken for gone.
+/// The managers that share this store. Each writes a heartbeat every second and watches the others'. That knowledge is unreliable while a manager cannot read the store
+/// itself: it then treats no manager as lost.
 /// </summary>
 public sealed class ManagerHeartbeats(
     FleetStore store,
@@ -130,7 +130,7 @@ public sealed class ManagerHeartbeats(
         {
             return false;
         }
-        // Without the store nobody is heard: whoever is at something is given the time to end it.
+        // Without the store no heartbeat arrives, so the other managers get time to finish their work.
         if (store.DetachedSince is { } since && time.GetUtcNow() - since < LongestStep)
         {
             return false;
@@ -270,7 +270,7 @@ public sealed class ManagerHeartbeats(
                 _seen[manager.Name] = new Seen(manager, began);
             }
 
-            // Whoever has left has said so himself.
+            // A manager that has left has recorded that itself.
             foreach (
                 var left in _seen
                     .Where(seen => seen.Value.Record is not null && found.All(manager => manager.Name != seen.Key))

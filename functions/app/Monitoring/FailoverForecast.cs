@@ -9,7 +9,7 @@ using Ham4Db.Functions.Store.Caches;
 
 namespace Ham4Db.Functions.Monitoring;
 
-/// <summary>Foretells what would happen if a cluster's primary died now: who would take over by the plan, and whether anything would begin by itself, by the very rules that decide it then.</summary>
+/// <summary>Predicts a failover of the primary with the rules that would decide it: which replica is promoted, and whether that starts automatically.</summary>
 public sealed class FailoverForecast(
     MonitoredCluster cluster,
     GlobalSwitchCache globalSwitch,

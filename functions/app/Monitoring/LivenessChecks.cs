@@ -53,7 +53,7 @@ public sealed class LivenessChecks(
         || topology.IsPrimary(instance.Key)
         || cluster.IsDemoted(instance.Member.Snapshot);
 
-    // Where an intermediate dies reads grow old, and where a primary does nobody can write; a demoted one may come back writable at any moment.
+    // A dead intermediate primary makes reads stale, a dead primary stops writes, and a demoted one may return writable at any moment.
     private TimeSpan PollOf(ClusterTopology topology, InstanceProbeState instance) =>
         instance.MissedAnswers > 0 || cluster.IsDemoted(instance.Member.Snapshot) ? interval.Configured
         : topology.IsPrimary(instance.Key) ? interval.Current

@@ -73,7 +73,7 @@ public sealed class PseudoGtidInjector(
             await using var session = await engines
                 .For(primary.Key)
                 .OpenUnfencedAsync(primary.Key, ConnectTimeout, cancellationToken);
-            // Whoever holds it may be about to take the role away.
+            // The holder of the lock may be about to demote this primary.
             if (!await session.TryLockAsync(FencingToken.LockNameOf(cluster.Id), TimeSpan.Zero, cancellationToken))
             {
                 return;

@@ -107,7 +107,7 @@ public sealed class StepExecutor(
         }
     }
 
-    /// <summary>Who wants the operation cancelled; null for nobody.</summary>
+    /// <summary>The user who canceled the operation; null if none has.</summary>
     public async Task<OperationCancel?> FindCancelAsync(FencingToken ticket, CancellationToken cancellationToken) =>
         (await store.States.GetAsync(ticket.ClusterId, cancellationToken)).ActiveOperation is { } active
         && active.Uid == ticket.Uid

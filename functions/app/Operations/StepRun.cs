@@ -26,7 +26,7 @@ public sealed record StepRun(FencingToken Ticket, OperationStep Step, IInstanceS
     }
 
     /// <summary>Looks at the target, which must still have the source of the plan, or the one that the step gives it.</summary>
-    /// <exception cref="InstanceOperationException">Somebody else gave it another source.</exception>
+    /// <exception cref="InstanceOperationException">Another operator gave it a different source.</exception>
     public async Task<InstanceSnapshot> ProbeTargetAsync(CancellationToken cancellationToken)
     {
         var snapshot = await Session.ProbeAsync(cancellationToken);

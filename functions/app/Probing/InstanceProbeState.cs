@@ -49,7 +49,7 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>How far away it is.</summary>
     public ProbeLatency Latency { get; } = new(member.Patience);
 
-    /// <summary>When its snapshot was last known to be current; null if nobody knows.</summary>
+    /// <summary>When its snapshot was last known to be current; null if that is unknown.</summary>
     public DateTimeOffset? ConfirmedAt { get; set; }
 
     /// <summary>Whether it may have restarted since its snapshot was taken.</summary>
@@ -99,7 +99,7 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
         ProbeSoon();
     }
 
-    /// <summary>Takes the outcome of a full probe; a dead instance is probed ever more rarely, so that it delays nobody.</summary>
+    /// <summary>Records the outcome of a full probe. A dead instance is probed with a backoff, so that it does not delay the others.</summary>
     public void Record(ClusterMember member, bool succeeded, DateTimeOffset now, TimeSpan poll, TimeSpan maxBackOff)
     {
         Member = member;

@@ -27,7 +27,7 @@ public sealed class OutageState(DateTimeOffset since)
     /// <summary>When the first unanswered ping was sent.</summary>
     public DateTimeOffset Since => since;
 
-    /// <summary>Since when nobody has heard from the source. The tolerance counts from here.</summary>
+    /// <summary>When a manager or replica last heard from the source. The tolerance counts from here.</summary>
     public DateTimeOffset QuietSince => _toleranceRestartedAt ?? since;
 
     /// <summary>Replicas heard from the source long after it had stopped answering this manager.</summary>
@@ -88,7 +88,7 @@ public sealed class OutageState(DateTimeOffset since)
     /// <summary>Records that a replica has heard from the source, which is therefore silent only toward this manager.</summary>
     public void NoteHeard(DateTimeOffset now)
     {
-        // A server that is shutting down still serves its replicas, but lets nobody in who could change its settings.
+        // A server that is shutting down still serves its replicas, but accepts no client that could change its settings.
         var isShuttingDown = IsRestarting && _closedSince is not null;
         RanUnseen |= !isShuttingDown && now - since > UsualProbeAge;
         _heardAt = now;

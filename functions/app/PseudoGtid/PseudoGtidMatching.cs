@@ -78,7 +78,7 @@ public sealed class PseudoGtidMatching(EngineRegistry engines, TimeProvider time
             new PseudoGtidSearch(new SessionLog(session, kind), rules, ChunkSize).FindLastAsync(end, cancellationToken);
     }
 
-    // A replica that does not log what it applies still has what it received; so has one whose log was begun anew.
+    // A replica that does not log what it applies still has its relay log, and so does one whose binary log was reset.
     private async Task<PseudoGtidMatch> MatchOnceAsync(
         IUnfencedSession replica,
         IUnfencedSession source,

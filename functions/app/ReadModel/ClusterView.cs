@@ -56,7 +56,7 @@ internal sealed class ClusterView(
     /// <summary>Since when this manager has been without the shared store (UTC); null while it reaches the store.</summary>
     public DateTimeOffset? DetachedSince { get; init; }
 
-    /// <summary>Nobody has probed the cluster for two polling periods, or since this manager lost the shared store.</summary>
+    /// <summary>No manager has probed the cluster for two polling periods, or since this manager lost the shared store.</summary>
     public bool IsStale => Instances.All(IsOverdue);
 
     /// <summary>The primary; null when there is none.</summary>

@@ -7,7 +7,7 @@ using Ham4Db.Functions.Store.Caches;
 
 namespace Ham4Db.Functions.Reconciliation;
 
-/// <summary>Continues the rebuilds that nobody runs, and starts those that the policy asks for.</summary>
+/// <summary>Continues abandoned rebuilds, and starts those that the policy requires.</summary>
 public sealed class Rebuilds(
     MonitoredCluster cluster,
     StartThrottle starts,

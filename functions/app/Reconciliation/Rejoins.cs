@@ -64,7 +64,7 @@ public sealed class Rejoins(
         }
     }
 
-    /// <summary>Ends the demotion of a server that somebody else has made a replica and then the primary.</summary>
+    /// <summary>Ends the demotion of a server that an operator or another manager has made a replica and then the primary.</summary>
     public async Task AcceptPromotedAsync(
         ClusterTopology topology,
         DurableTaskClient client,
@@ -127,7 +127,7 @@ public sealed class Rejoins(
                 return false;
             }
         }
-        // It is seen, and kept as it is until somebody has decided.
+        // It is left as it is until an operator has decided.
         if (
             demoted.AwaitsDecision
             && (demoted.FilteredBy is not null || member.Snapshot.Condition?.State == ServerState.Fenced)
@@ -139,7 +139,7 @@ public sealed class Rejoins(
         {
             return member.IsLastCheckValid;
         }
-        // Somebody may have dealt with the transactions that it had alone.
+        // An operator may have dealt with its errant transactions.
         return member.IsLastCheckValid
             && (
                 !demoted.IsInvalidated

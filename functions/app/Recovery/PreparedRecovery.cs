@@ -12,10 +12,10 @@ public sealed record PreparedRecovery(RecoveryPlan Plan, string OldPrimaryServer
     /// <summary>The old primary passed on every transaction before it acknowledged it, and all to whom it did so were asked.</summary>
     public bool WasLossless { get; init; }
 
-    /// <summary>Replicas that have no source any more, because whoever was about to promote them has not: they are to follow the new primary.</summary>
+    /// <summary>Replicas that lost their source in a promotion that did not complete. They must follow the new primary.</summary>
     public IReadOnlyList<InstanceKey> Stranded { get; init; } = [];
 
-    /// <summary>Who has the role already, because somebody else promoted it; null for nobody.</summary>
+    /// <summary>The server that another operator has already promoted; null for none.</summary>
     public InstanceKey? SucceededBy { get; init; }
 
     /// <summary>The process that prepared a failover, and has seen what it says.</summary>

@@ -8,7 +8,7 @@ namespace Ham4Db.Functions.Retention;
 /// <summary>Removes what is older than <see cref="Ham4DbOptions.AuditPurgeDays"/>, and what belongs to instances and clusters that are not known any more. May be stopped anywhere and run again.</summary>
 public sealed class Purge(FleetStore store, Ham4DbOptions options, TimeProvider time, ILogger<Purge> logger)
 {
-    /// <summary>What nobody has looked at yet is kept so many times as long; for ever would be too long where nobody acknowledges anything.</summary>
+    /// <summary>Unacknowledged records are kept this many times as long, but not forever, because some teams never acknowledge any.</summary>
     public const int UnacknowledgedFactor = 10;
 
     /// <summary>Removes what is old.</summary>

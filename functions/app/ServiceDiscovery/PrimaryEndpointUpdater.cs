@@ -9,7 +9,7 @@ namespace Ham4Db.Functions.ServiceDiscovery;
 
 /// <summary>
 /// Keeps the keys under which primaries are found. A key belongs to the cluster that had it first until that is forgotten or renamed, so that of two
-/// clusters with one alias neither answers for the other. A recovery points the keys itself; here follows what nobody recovered.
+/// clusters with one alias neither answers for the other. A recovery points the keys itself; this class handles changes without a recovery.
 /// </summary>
 public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions options)
 {
@@ -25,7 +25,7 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
     /// <param name="known">Ids of all clusters that are known; null to look them up.</param>
     /// <param name="seen">What was found under all keys a moment ago: where that is what would be written, nothing is read again. Null where it was not looked at.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>What is found under its key now; null where there is none, and where somebody else wrote at the same time.</returns>
+    /// <returns>The current value of its key; null if there is none, or if another manager wrote concurrently.</returns>
     public async Task<PrimaryEndpoint?> PublishAsync(
         ClusterRecord cluster,
         IReadOnlySet<string>? known,

@@ -66,7 +66,7 @@ internal sealed class Naming(
         );
     }
 
-    /// <summary>Makes sure that somebody can give a cluster an alias.</summary>
+    /// <summary>Throws unless the cluster can be given this alias.</summary>
     /// <exception cref="OperationException">They cannot.</exception>
     public async Task CheckAliasAsync(
         string clusterId,
@@ -167,7 +167,7 @@ internal sealed class Naming(
         ];
     }
 
-    /// <summary>Forgets them all: the next discovery asks anew.</summary>
+    /// <summary>Forgets them all, so that the next discovery resolves them again.</summary>
     public async Task ResetResolvedNamesAsync(Caller caller, CancellationToken cancellationToken)
     {
         foreach (var name in await store.HostNames.ListAsync(cancellationToken))

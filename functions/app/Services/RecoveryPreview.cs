@@ -20,7 +20,7 @@ internal static class RecoveryPreview
             );
 
     /// <summary>The plan if this primary, intermediate primary or member of a group were dead.</summary>
-    /// <exception cref="OperationException">The instance is not of the cluster, or nobody replicates from it.</exception>
+    /// <exception cref="OperationException">The instance is not a member of the cluster, or has no replicas.</exception>
     public static RecoveryPlan Fails(
         ClusterView view,
         InstanceKey failed,

@@ -127,7 +127,7 @@ internal sealed class TopologyOperations(
         return record;
     }
 
-    /// <summary>Looks at all instances that an operation has changed, so that whoever asks next sees what was done.</summary>
+    /// <summary>Probes all instances that an operation has changed, so that the next request sees the result.</summary>
     public async Task RefreshAsync(OperationRecord record, CancellationToken cancellationToken)
     {
         var touched = (record.Plan?.Steps ?? []).Select(s => s.Target).Append(record.Request.Instance).Distinct();

@@ -58,7 +58,7 @@ internal sealed class TypedTable<T>(ITableStore store, string name)
         TrySaveAsync(name, key, value, version, cancellationToken);
 
     /// <summary>Writes a row that is still at a version, or still absent where that is null.</summary>
-    /// <returns>Its new version; null when somebody else wrote first.</returns>
+    /// <returns>Its new version; null if another writer came first.</returns>
     public Task<string?> TrySaveAsync(
         string partition,
         string key,
@@ -117,7 +117,7 @@ internal sealed class TypedTable<T>(ITableStore store, string name)
         }
     }
 
-    /// <summary>Removes a row unless somebody wrote it since it was read.</summary>
+    /// <summary>Removes a row unless it was written since it was read.</summary>
     public Task TryRemoveAsync(string key, string version, CancellationToken cancellationToken) =>
         TryWriteAsync(new RowWrite(WriteKind.Delete, name, key, IfMatch: version), cancellationToken);
 

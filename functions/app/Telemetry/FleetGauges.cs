@@ -99,7 +99,7 @@ internal sealed class FleetGauges : IDisposable
         }
     }
 
-    /// <summary>Reads them, for whoever collects them by himself.</summary>
+    /// <summary>Reads the gauges, for a caller that collects them without a meter.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         await _gate.WaitAsync(cancellationToken);

@@ -53,7 +53,7 @@ internal sealed record ClusterStateModel
 internal sealed record FreshnessModel(bool IsLastCheckValid, bool IsRecentlyChecked);
 
 /// <summary>What would happen if a cluster's primary died now.</summary>
-/// <param name="Candidate">Who would take over; null when nobody may.</param>
+/// <param name="Candidate">The replica that would be promoted; null if none may be.</param>
 /// <param name="Blockers">What would forbid it.</param>
 internal sealed record OutlookModel(InstanceAddress? Candidate, IReadOnlyList<BlockerModel> Blockers);
 

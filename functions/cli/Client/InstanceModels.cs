@@ -24,7 +24,7 @@ internal sealed record InstanceModel
 
     public DowntimeModel? Downtime { get; init; }
 
-    /// <summary>The maintenance that it is under, in which nobody watches for its failure.</summary>
+    /// <summary>Its maintenance, during which a failure is not detected.</summary>
     public DowntimeModel? Maintenance { get; init; }
 
     public bool IsDemoted { get; init; }

@@ -80,7 +80,7 @@ internal sealed class AppHost : IAsyncDisposable
         var host = builder.Build();
         try
         {
-            // Before anybody is served: a file that is damaged is told now, and not by each request.
+            // This runs before any request is served, so that a damaged file is reported once and not by each request.
             var isUnfinished = await OpenStoreAsync(host.Services, cancellationToken);
             if (isUnfinished)
             {
@@ -106,7 +106,7 @@ internal sealed class AppHost : IAsyncDisposable
         return new AppHost(host, address);
     }
 
-    /// <summary>Waits until the app ends by itself, which it does when its store cannot be written any more.</summary>
+    /// <summary>Waits until the app ends, which it does when its store can no longer be written.</summary>
     /// <exception cref="OperationCanceledException">It was told to stop.</exception>
     public async Task WaitAsync(CancellationToken cancellationToken)
     {

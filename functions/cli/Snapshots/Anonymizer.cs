@@ -181,7 +181,7 @@ internal static partial class Anonymizer
     [GeneratedRegex(@"^(?!(?:mysqld?|mariadb|relay)-)(.+?)(?:-relay)?-bin\.\d+$", RegexOptions.CultureInvariant, 1_000)]
     private static partial Regex LogName();
 
-    // Each machine calls itself so: the words name nobody, and have a meaning of their own to the analysis.
+    // Every machine has these names, so they identify none, and the analysis gives them a special meaning.
     private static void Add(string host, SortedSet<string> hosts)
     {
         var name = host.StartsWith(InstanceKey.DetachedPrefix, StringComparison.Ordinal)

@@ -12,7 +12,7 @@ namespace Ham4Db.Managers.Tests.Sites;
 /// </summary>
 internal abstract class SiteLab : IAsyncDisposable
 {
-    public const int Near = 4;
+    private const int Near = 4;
 
     private TwoSiteNetwork? _sites;
     private WatchedCluster? _cluster;
@@ -67,8 +67,7 @@ internal abstract class SiteLab : IAsyncDisposable
         return Servers.ToList().FindIndex(source => source.Host == host);
     }
 
-    public Task AwaitSourceAsync(int server, int source) =>
-        Cluster.WaitAsync($"{server} follows {source}", async () => await ReadSourceAsync(server) == source);
+    
 
     public Task AwaitAcknowledgersAsync(int primary, params int[] servers) =>
         Cluster.WaitAsync($"only {string.Join(", ", servers)} acknowledge", async () =>

@@ -5,6 +5,9 @@ namespace Ham4Db.Managers.Tests.Sites;
 /// <summary>Zones and a standby site on real servers, under writes.</summary>
 public sealed class SiteTests
 {
+    private static readonly int[] MainSite = [0, 1, 2, 3];
+    private static readonly int[] StandbySite = [4, 5, 6];
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory, LongData("mariadb"), LongData("postgresql")]
@@ -30,23 +33,24 @@ public sealed class SiteTests
     [Theory, LongData("mariadb"), LongData("postgresql")]
     public async Task A_site_switch_loses_no_row_and_a_lost_leader_is_replaced(string engine)
     {
-        await using var lab = await SiteLab.StartAsync(engine, far: 2);
-        var (leader, follower) = await AwaitStandbySiteAsync(lab);
+        await using var lab = await SiteLab.StartAsync(engine, far: 3);
+        var leader = await AwaitLeaderAsync(lab, StandbySite, primary: 0);
 
         lab.Kill(leader);
-        await lab.AwaitSourceAsync(follower, 0);
+        await AwaitLeaderAsync(lab, [.. StandbySite.Except([leader])], primary: 0);
         await lab.PowerOnAsync(leader);
-        await AwaitStandbySiteAsync(lab);
+        await AwaitLeaderAsync(lab, StandbySite, primary: 0);
+        await lab.AwaitHealthAsync();
         await lab.AwaitAcknowledgersAsync(0, 2, 3);
 
         var before = lab.Writer.Acknowledged.Count;
         await lab.Manager.RunAsync("site", "switch", "dr", "--all");
         var primary = await lab.AwaitWritesAsync();
-        Assert.InRange(primary, 4, 5);
+        Assert.Contains(primary, StandbySite);
         ReportOutage(lab.Writer.Acknowledged.Skip(before - 1).ToList());
 
-        await lab.AwaitAcknowledgersAsync(primary, primary == 4 ? 5 : 4);
-        await AwaitOneLinkAsync(lab, primary);
+        await lab.AwaitAcknowledgersAsync(primary, [.. StandbySite.Except([primary])]);
+        await AwaitLeaderAsync(lab, MainSite, primary);
         await lab.AwaitHealthAsync();
         await lab.Writer.StopAsync();
         Assert.Empty(await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token));
@@ -55,13 +59,14 @@ public sealed class SiteTests
     [Theory, LongData("mariadb"), LongData("postgresql")]
     public async Task A_disaster_promotion_states_its_loss_and_exports_exactly_those_rows(string engine)
     {
-        await using var lab = await SiteLab.StartAsync(engine, far: 2);
-        var (leader, _) = await AwaitStandbySiteAsync(lab);
+        await using var lab = await SiteLab.StartAsync(engine, far: 3);
+        var leader = await AwaitLeaderAsync(lab, StandbySite, primary: 0);
+        await lab.AwaitHealthAsync();
         await lab.Network.CutAsync(0, leader, Token);
         await lab.AwaitWritesAsync();
         await lab.Writer.StopAsync();
         await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Token);
-        await lab.PowerOffAsync(0, 1, 2, 3);
+        await lab.PowerOffAsync(MainSite);
 
         var refusal = await Assert.ThrowsAsync<TopologyException>(() =>
             lab.Manager.RunAsync("site", "promote", "dr", lab.Name)
@@ -77,13 +82,13 @@ public sealed class SiteTests
             lab.Manager.RunAsync("site", "promote", "dr", lab.Name, "--confirm")
         );
         Assert.Contains("exit code 11", result.Message, StringComparison.Ordinal);
-        var primary = await lab.ReadSourceAsync(4) == 5 ? 5 : 4;
+        var primary = StandbySite.Single(server => result.Message.Contains($"{lab.Address(server)} is the new primary", StringComparison.Ordinal));
         var lost = await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token);
         Assert.InRange(lost.Count, 19, int.MaxValue);
         Assert.Matches(engine == "mariadb" ? $" {lost.Count} transactions" : "bytes of WAL", result.Message);
 
-        await lab.PowerOnAsync(0, 1, 2, 3);
-        await AwaitOneLinkAsync(lab, primary);
+        await lab.PowerOnAsync(MainSite);
+        await AwaitLeaderAsync(lab, MainSite, primary);
         await lab.AwaitHealthAsync();
         Assert.Equal(lost.Count, await lab.CountExportedRowsAsync(0, primary));
         Assert.Contains(
@@ -104,20 +109,15 @@ public sealed class SiteTests
         TestContext.Current.TestOutputHelper!.WriteLine($"Writes stopped for {outage.TotalMilliseconds:0} ms.");
     }
 
-    private static async Task<(int Leader, int Follower)> AwaitStandbySiteAsync(SiteLab lab)
+    private static async Task<int> AwaitLeaderAsync(SiteLab lab, int[] site, int primary)
     {
-        await lab.Cluster.WaitAsync("a leader", async () =>
-            await lab.ReadSourceAsync(4) == 5 || await lab.ReadSourceAsync(5) == 4
-        );
-        await lab.AwaitHealthAsync();
-        return await lab.ReadSourceAsync(5) == 4 ? (4, 5) : (5, 4);
-    }
-
-    private static Task AwaitOneLinkAsync(SiteLab lab, int primary) =>
-        lab.Cluster.WaitAsync("the old site follows through one leader", async () =>
+        var leader = -1;
+        await lab.Cluster.WaitAsync("a site that follows through one leader", async () =>
         {
-            var sources = await Task.WhenAll(Enumerable.Range(0, SiteLab.Near).Select(lab.ReadSourceAsync));
-            var leader = Array.IndexOf(sources, primary);
-            return leader >= 0 && sources.Count(source => source == leader) == SiteLab.Near - 1;
+            var sources = await Task.WhenAll(site.Select(lab.ReadSourceAsync));
+            leader = Array.IndexOf(sources, primary) is >= 0 and var index ? site[index] : -1;
+            return leader >= 0 && sources.Count(source => source == leader) == site.Length - 1;
         });
+        return leader;
+    }
 }

@@ -2,7 +2,7 @@ using Ham4Db.Core.Model;
 
 namespace Ham4Db.Core.Planning;
 
-/// <summary>Another primary that somebody else, such as a manager with a store of its own, has given a cluster since a recovery of it was asked for.</summary>
+/// <summary>A primary that an operator, or a manager with another store, has promoted since this recovery was requested.</summary>
 /// <param name="Successor">It.</param>
 /// <param name="Reason">What tells that, as a sentence.</param>
 public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
@@ -75,7 +75,7 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
         {
             var source = topology.SourceOf(member.Key);
             var key = source?.Key ?? member.Snapshot.Replication!.Source;
-            // While a sibling that is a replica itself is its source, somebody has only moved it.
+            // If its source is a sibling that is still a replica, it has only been moved.
             if (key != old && !own.Contains(key) && source is not { IsLastCheckValid: true })
             {
                 return new(

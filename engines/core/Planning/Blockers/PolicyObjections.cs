@@ -196,7 +196,7 @@ static class PolicyObjections
         && context.Topology.SiteOf(context.Old).All(member => member.IsLastCheckValid || member.Key == context.Old.Key)
         && new Acknowledgers(context).FindUntold().Count == 0;
 
-    /// <summary>A planned takeover stops writes: whatever could make that long, or leave somebody behind, is found out before.</summary>
+    /// <summary>A switchover stops writes, so anything that could prolong that or leave a replica behind is checked first.</summary>
     static IEnumerable<PlanBlocker> Handover(CandidateAssessment candidate)
     {
         var (member, context) = (candidate.Member, candidate.Context);

@@ -137,7 +137,7 @@ sealed class Acknowledgers
         return others;
     }
 
-    // MySQL reports only how many clients acknowledge. Those that no member accounts for are somebody else.
+    // MySQL reports only how many clients acknowledge. Those that no member accounts for are foreign clients.
     IEnumerable<string> FindOthersByCount(List<ClusterMember> silent)
     {
         var accounted = _direct

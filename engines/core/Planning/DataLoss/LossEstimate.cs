@@ -134,7 +134,7 @@ static class LossEstimate
     public static string Asynchronous(ClusterMember old) =>
         $"{old.Key} replicated asynchronously: commits after {old.Snapshot.SeenAt:u} that reached no replica are lost, and their number cannot be known.";
 
-    /// <summary>Zero loss is claimed only where a commit waits and somebody whom it waited for can still be asked.</summary>
+    /// <summary>Zero loss is claimed only if commits waited and one of their acknowledgers still responds.</summary>
     static (string Text, bool IsSafe) Unknown(CandidateAssessment candidate, DurabilityClass durability)
     {
         var (old, context) = (candidate.Context.Old, candidate.Context);

@@ -34,7 +34,7 @@ public static class ActingPrimary
             return DemotionVerdict.Stands;
         }
 
-        // A successor that was restored from a backup follows its old source again, although nobody has failed back.
+        // A successor that was restored from a backup follows its old source again, although no operator has failed back.
         if (demoted.Snapshot.IsReadOnly && others.Exists(m => moved.Contains(m.Key) && HasMore(m, demoted)))
         {
             return DemotionVerdict.Stands;
@@ -51,7 +51,7 @@ public static class ActingPrimary
         }
 
         // A replica that missed the failover follows the old primary out of ignorance. Only a member that had moved to
-        // the successor and was moved back shows that somebody decided on a failback.
+        // the successor and was moved back shows that an operator decided on a failback.
         // The server's own list of replicas is no evidence: it keeps the connections of before a partition for minutes.
         var wasFailedBack = followers.Exists(m => moved.Contains(m.Key));
         if (!wasFailedBack)

@@ -263,7 +263,7 @@ public static class PromotionGate
         );
     }
 
-    // Nobody can prove that the replicas have the last commits of a primary that did not wait for them.
+    // Nothing proves that the replicas have the last commits of a primary that did not wait for them.
     private static PlanBlocker? CheckLoss(ClusterMember primary, PrimaryOutage outage, GatePolicy policy)
     {
         if (

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.Access;
 
 /// <summary>
-/// Which role each endpoint needs: the first line that is about it says so, and what no line is about is refused to everybody. A path of the older interfaces changes
+/// Which role each endpoint needs: the first matching line decides, and a request that matches no line is refused. A path of the older interfaces changes
 /// something if its own table says so; anywhere else, everything but GET does.
 /// </summary>
 internal static class AccessTable
@@ -19,7 +19,7 @@ internal static class AccessTable
         new("/api/lb-check", null, AccessRole.None),
         new("/api/leader-check", null, AccessRole.None),
         new("/api/routed-leader-check", null, AccessRole.None),
-        // The page itself is the same for everybody and tells nothing of the fleet: what it shows it asks of the API, and there a token can be typed into it.
+        // The web UI's files are public, because they contain no data. The UI gets its data from the API, with a token that the user enters.
         new("/", false, AccessRole.None),
         new("/ui", false, AccessRole.None),
         new("/web", false, AccessRole.None),

@@ -51,7 +51,7 @@ internal sealed class Authenticators
         _all = [.. all];
     }
 
-    /// <summary>Whether anybody is asked who they are.</summary>
+    /// <summary>Whether callers must authenticate.</summary>
     public bool AreAsked => _all.Length > 0;
 
     /// <summary>Values of WWW-Authenticate.</summary>

@@ -11,7 +11,7 @@ namespace Ham4Db.Functions.Api.Access;
 /// <summary>Bearer tokens of Entra ID or another OpenID provider, which are signed with its keys.</summary>
 internal sealed class OidcAuthenticator(Ham4DbOptions options, RoleMap roles, OidcKeys keys) : IAuthenticator
 {
-    // Asymmetric ones only: with the others, whoever can check a token could make one.
+    // Only asymmetric algorithms are accepted, because a party that can verify a symmetric token can also forge one.
     private static readonly string[] Algorithms =
     [
         SecurityAlgorithms.RsaSha256,

@@ -174,7 +174,7 @@ internal sealed class AgentRegistration(
         {
             return;
         }
-        // Whoever forgot it wanted it to stay away for that time.
+        // The operator who forgot the agent wanted it to stay away for that time.
         if (
             (await store.Forgotten.ListAsync(cancellationToken)).Any(forgotten =>
                 forgotten.Key == key && forgotten.Until > time.GetUtcNow()

@@ -91,7 +91,7 @@ internal sealed class WriteLeases(
             return recovery is null ? new(LeaseVerdict.Replaced, []) : Withheld;
         }
 
-        // A failover that gave up before the demotion has promoted nobody, and its undo needs a running server.
+        // A failover that gave up before the demotion has promoted no server, and its undo needs a running primary.
         if (recovery is { Kind: RecoveryKind.DeadPrimary, IsBeingUndone: false })
         {
             return Withheld;
@@ -127,7 +127,7 @@ internal sealed class WriteLeases(
             : begun.Contains(SelfFencingWait.ResumeStep);
     }
 
-    // A primary that nobody would replace gains nothing from fencing itself.
+    // A primary that would not be replaced gains nothing from fencing itself.
     private bool FailsOver(ClusterTopology topology)
     {
         var cluster = FleetReader.Describe(topology, options);

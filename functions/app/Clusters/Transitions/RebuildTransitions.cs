@@ -8,7 +8,7 @@ internal static class RebuildTransitions
 {
     private const int KeptEnded = 5;
 
-    /// <summary>Whether nobody has been promoted since the rebuild was planned, and no recovery is running.</summary>
+    /// <summary>Whether no server has been promoted since the rebuild was planned, and no recovery is running.</summary>
     public static bool HasSamePrimary(ClusterState state, RebuildRecord rebuild) =>
         state.ActiveRecovery is null && (state.Term?.Epoch ?? 0) == rebuild.PromotionEpoch;
 

@@ -4,14 +4,14 @@ using Ham4Db.Functions.State.Setup;
 namespace Ham4Db.Functions.Configuration.Access;
 
 /// <summary>Who makes a request, and what they may do.</summary>
-/// <param name="Name">Name for the audit; empty where nobody is asked for one.</param>
+/// <param name="Name">The name for the audit log; empty without authentication.</param>
 /// <param name="Method">How they said so, in the words of the configuration.</param>
 /// <param name="Grants">Their roles.</param>
 internal sealed record CallerIdentity(string Name, string Method, IReadOnlyList<RoleGrant> Grants)
 {
     private const int MaxNameLength = 128;
 
-    /// <summary>Everybody, where no authentication is configured.</summary>
+    /// <summary>Any caller, if no authentication is configured.</summary>
     public static CallerIdentity Anybody { get; } = new("", "none", RoleGrant.Everywhere(AccessRole.Admin));
 
     /// <summary>Whether they said who they are.</summary>

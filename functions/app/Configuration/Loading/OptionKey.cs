@@ -66,7 +66,7 @@ internal sealed class OptionKey
             var (left, right) => left.Equals(right),
         };
 
-    /// <summary>The value as text. A secret is shown only where nobody set it.</summary>
+    /// <summary>The value as text. A secret is shown only if it has its default.</summary>
     public string Display(Ham4DbOptions options)
     {
         var value = Get(options);

@@ -5,7 +5,7 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Managers.Leases;
 
 /// <summary>
-/// Watches the leases and sends for somebody where one has no owner, or where its owner gives no sign of life any more. Every process that probes does so: whichever dies,
+/// Watches the leases and requests a new owner for one that has none, or whose owner's heartbeat has stopped. Every process that probes does so: whichever dies,
 /// others see it.
 /// </summary>
 public sealed class ShardLeaseMonitor(
@@ -17,7 +17,7 @@ public sealed class ShardLeaseMonitor(
     ILogger<ShardLeaseMonitor> logger
 )
 {
-    /// <summary>An owner that is not heard for so long is taken for dead. With what a message takes on its way, and the five seconds between two probes, nobody is unprobed for more than ten.</summary>
+    /// <summary>An owner that is silent for this long is treated as dead. With the delay of a message and 5 s between probes, no server goes unprobed for more than 10 s.</summary>
     public static readonly TimeSpan Dead = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(900);

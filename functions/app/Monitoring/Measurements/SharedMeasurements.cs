@@ -6,7 +6,7 @@ namespace Ham4Db.Functions.Monitoring.Measurements;
 
 /// <summary>
 /// Gives every process the measurements of an instance. The monitor stores them on request only, so that charts that
-/// nobody opens cost no writes.
+/// no user opens cost no writes.
 /// </summary>
 public sealed class SharedMeasurements(
     ProbeMeasurements own,

@@ -120,7 +120,7 @@ public sealed class ShardCoordinator(
                 return null;
             }
 
-            // Nobody has less: this process goes on with what it has.
+            // No other manager has fewer shards, so this one keeps its own.
             if (_runs.TryGetValue(message.Shard, out var kept) && !kept.Ended.IsCompleted)
             {
                 return kept;

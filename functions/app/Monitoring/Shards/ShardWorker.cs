@@ -5,7 +5,7 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Monitoring.Shards;
 
 /// <summary>
-/// A shard while this process has it: a round of probes each second, and a sign of life. Where the store does not answer it is probed on, since nobody can take it there either;
+/// A shard while this process has it: a round of probes each second, and a heartbeat. Probing continues while the store is down, because no other manager can take the shard then;
 /// what two processes find at once is decided once, by the store.
 /// </summary>
 internal sealed class ShardWorker(
@@ -38,7 +38,7 @@ internal sealed class ShardWorker(
     /// <summary>Which shard.</summary>
     public int Index => shard.Index;
 
-    /// <summary>Whether the lease was renewed so lately that nobody can have taken it.</summary>
+    /// <summary>Whether the lease was renewed so recently that no other manager can have taken it.</summary>
     public bool IsRenewed => time.GetElapsedTime(Volatile.Read(ref _renewedAt)) < ShardLeaseMonitor.Dead;
 
     /// <summary>Whether nothing of the shard has answered for a while.</summary>

@@ -6,7 +6,7 @@ using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Reconciliation.Triggers;
 
-/// <summary>Recoveries and operations that nobody carries on any more.</summary>
+/// <summary>Recoveries and operations whose manager is gone.</summary>
 public sealed class OrphanedWork(
     MonitoredCluster cluster,
     StartThrottle starts,

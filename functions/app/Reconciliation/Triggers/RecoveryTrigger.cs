@@ -13,7 +13,7 @@ using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Reconciliation.Triggers;
 
-/// <summary>Starts the recovery that a cluster's findings call for, where one may begin by itself.</summary>
+/// <summary>Starts the recovery that a cluster's findings call for, if it may start automatically.</summary>
 public sealed class RecoveryTrigger(
     MonitoredCluster cluster,
     StartThrottle starts,
@@ -88,7 +88,7 @@ public sealed class RecoveryTrigger(
             demoted.Key == finding.Instance && !(demoted.ReturnedStale && finding.Code == AnalysisCode.OutdatedPrimary)
         );
 
-    // A switchover shuts a PostgreSQL primary down, and openGauss restarts whoever hands a role over. A recovery of
+    // A switchover shuts a PostgreSQL primary down, and openGauss restarts a server that hands its role over. A recovery of
     // that would take the epoch from the work that causes it; a primary that dies during an operation still counts.
     internal static bool IsOwnDoing(Finding finding, ClusterTopology topology, ClusterState state)
     {

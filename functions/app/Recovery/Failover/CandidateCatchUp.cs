@@ -181,7 +181,7 @@ public sealed class CandidateCatchUp(
             cancellationToken
         );
 
-    /// <summary>Fetches from a sibling whose log tells by its entries where the candidate goes on. Where that one stands in the old primary's log, the candidate stands afterwards.</summary>
+    /// <summary>Catches up from a sibling, at the position that matching log entries give. The candidate then has the sibling's position in the old primary's log.</summary>
     private async Task<BinlogCoordinates> FetchByEntriesAsync(
         FencingToken ticket,
         FencedSession candidate,

@@ -47,7 +47,7 @@ internal sealed class FailoverFlow(RecoveryRun run, RecoveryStepInput input, Rec
             result = await run.DemoteAsync(_input, prepared!);
         }
 
-        // The old primary must not return beside a server that somebody else has promoted.
+        // The old primary must not become writable again if another operator has promoted a server.
         if (prepared?.SucceededBy is { } successor)
         {
             await run.DemoteAsync(_input, prepared with { Plan = prepared.Plan with { Candidate = successor } });

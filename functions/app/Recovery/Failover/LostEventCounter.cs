@@ -5,7 +5,7 @@ using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 
-/// <summary>Counts what a plan without GTIDs would lose, where a replica still has it in its relay log. Nobody waits long for that.</summary>
+/// <summary>Counts what a plan without GTIDs would lose, if a replica still has it in its relay log. The count has a short timeout.</summary>
 public sealed class LostEventCounter(EngineRegistry engines, Ham4DbOptions options, TimeProvider time)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);

@@ -142,7 +142,7 @@ public sealed class PromotionOutcomes(
     internal static bool WasRefused(RecoveryStepRecord step) =>
         step is { MayHaveHappened: false, Error: not ("" or RecoveryStepRecord.Interrupted) };
 
-    // The promoting session held the cluster's lock. Whoever holds it now knows that no statement of that session is left.
+    // The promoting session held the cluster's lock. Holding it now proves that no statement of that session is left.
     private async Task<StepOutcome> ResolveUnderLockAsync(
         RecoveryStepInput input,
         InstanceKey candidate,

@@ -29,7 +29,7 @@ public static class PromotionSequence
         CancellationToken cancellationToken
     )
     {
-        // Should this process stand still from here on, the server ends the session before anybody else can have the locks of the claim: what is yet to be said is not heard any more.
+        // If this process pauses from here on, the server ends the session before another manager can get the locks, so late statements have no effect.
         await session.LimitSilenceAsync(FailoverTimeouts.PromotionSessionIdle, cancellationToken);
         try
         {

@@ -11,7 +11,7 @@ using Ham4Db.Functions.State.Recovery;
 namespace Ham4Db.Functions.Recovery.Failover;
 
 /// <summary>
-/// After a failover in which nobody was promoted: makes the old primary writable again if it was fenced and lives, lets the replicas go on, and says
+/// After a failover that promoted no server: makes the old primary writable again if it was fenced and is up, restarts the replicas, and says
 /// what it could not do. What the recovery did is read from its steps, which tell also what a process did that died.
 /// </summary>
 public sealed class UndoFailover(
@@ -206,7 +206,7 @@ public sealed class UndoFailover(
             || await IsAnyWritableAsync(others.Where(m => !m.IsLastCheckValid), cancellationToken);
     }
 
-    // Somebody else may have made one the primary a moment ago: a full probe waits behind its first commits, and the short question does not.
+    // Another operator may have just promoted one. A full probe would wait behind its first commits, and this short query does not.
     private async Task<bool> IsAnyWritableAsync(
         IEnumerable<ClusterMember> silent,
         CancellationToken cancellationToken

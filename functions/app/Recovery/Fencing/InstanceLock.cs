@@ -60,7 +60,7 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
             await _session!.ReleaseLockAsync(PrimaryLock.Name, cancellationToken);
         });
 
-    /// <summary>Whether the session still lives, and with it the lock; that also begins its time anew.</summary>
+    /// <summary>Whether the session, and therefore the lock, still exists. The check also resets its idle timeout.</summary>
     public async Task<bool> IsStillHeldAsync(CancellationToken cancellationToken)
     {
         await UseAsync(() => _session!.LimitSilenceAsync(FailoverTimeouts.LockSessionIdle, cancellationToken));

@@ -6,7 +6,7 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Recovery.Fencing;
 
 /// <summary>
-/// Held on a majority of a cluster's living instances by whoever is about to change who its primary is. Its name is the same for every manager, whatever store it has:
+/// Held on a majority of a cluster's running instances by the manager that is about to change its primary. Its name is the same for every manager, whatever store it has:
 /// so two that know nothing of each other do not make two primaries.
 /// </summary>
 public sealed class PrimaryLock(

@@ -7,7 +7,7 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 
 /// <summary>
 /// Sessions that earlier recoveries and operations of this store have left on a server, because their manager hangs or was cut off. They hold locks and may wake
-/// with a change half made. Whoever is in charge after them ends them; sessions of anybody else are never ended.
+/// with a change half made. The next recovery or operation kills them, and never any other session.
 /// </summary>
 public sealed class SupersededSessions(FleetStore store)
 {

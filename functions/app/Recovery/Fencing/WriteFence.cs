@@ -8,7 +8,7 @@ using Ham4Db.Storage;
 namespace Ham4Db.Functions.Recovery.Fencing;
 
 /// <summary>
-/// The one way in which a server that answers is kept from taking writes: read-only first, so that nobody who comes back can write; then every client, each on
+/// The one way in which a server that answers is kept from accepting writes: read-only first, so that no client that reconnects can write; then every client, each on
 /// its own; then a second look. Who could not be ended, and may go on writing, is named.
 /// </summary>
 public sealed class WriteFence(EngineRegistry engines, FleetStore store, RecoveryTimeline timeline, TimeProvider time)
@@ -40,7 +40,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
         await RecordLeftAsync(ticket, instance.Key, left);
     }
 
-    /// <summary>Records who may keep writing on a fenced instance, if anybody.</summary>
+    /// <summary>Records what can still write on a fenced instance, if anything.</summary>
     public async Task RecordLeftAsync(FencingToken ticket, InstanceKey key, IReadOnlyList<string> left)
     {
         if (left.Count > 0)

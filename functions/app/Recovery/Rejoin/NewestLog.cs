@@ -12,7 +12,7 @@ public static class NewestLog
     /// <summary>What a server had when it began its newest binary log; empty where that cannot be read or tells nothing.</summary>
     public static async Task<string> ReadBeginningAsync(IUnfencedSession session, CancellationToken cancellationToken)
     {
-        // The very first log belongs to a server whose history somebody has emptied: that is not what it started with.
+        // The very first log file follows a reset of the server's history, so it does not show what the server started with.
         if (
             await session.Binlog.ListLogFilesAsync(LogKind.Binary, cancellationToken) is not [.., var name]
             || new BinlogCoordinates(name, 0) is not { FileNumber: > 1 } newest

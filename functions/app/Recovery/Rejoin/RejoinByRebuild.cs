@@ -204,7 +204,7 @@ public sealed class RejoinByRebuild(
             ? OlderState.WrittenSinceStart(old)
             : ErrantTransactions.LeftBehind(old, successor, demotion.PromotedAt).ToString()!;
 
-    // What a primary had not passed on when it died was acknowledged to nobody, where it acknowledges only what it has passed on.
+    // If the primary confirms only replicated commits, no client has seen its unreplicated transactions succeed.
     private static bool IsSafe(OwnTransactions own, DemotedInstance demotion) =>
         own.AreExpendable
         || own.Commits == 0

@@ -269,7 +269,7 @@ public sealed class RejoinOldPrimary(
             && (isStuck || RejoinByRebuild.ErrantOf(mine, theirs, demotion, startedBehind: false).Length > 0);
     }
 
-    // After a switchover it restarts as a standby by itself, and must not be stopped in the middle of that.
+    // After a switchover it restarts as a standby automatically, and must not be stopped in the middle of that.
     private async Task UntilItFollowsAsync(InstanceKey key, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();

@@ -32,7 +32,7 @@ public sealed class LostReplicaDetacher(
     {
         var planned = input.Plan!.Steps.Where(s => s.Kind == PlanStepKind.Detach).Select(s => s.Target);
 
-        // In a protected cluster the old primary cannot commit, and a detached replica would never return by itself.
+        // In a protected cluster the old primary cannot commit, and a detached replica would never return automatically.
         var isProtected =
             lost.Count > 0
             && (await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken)).Term is { IsProtected: true };
@@ -56,7 +56,7 @@ public sealed class LostReplicaDetacher(
         {
             await using var replica = await guard.OpenAsync(input.Ticket, key, cancellationToken);
             var snapshot = await replica.Session.ProbeAsync(cancellationToken);
-            // One that is configured to follow the new primary, or was moved by somebody, does not follow the old one.
+            // A replica that is configured to follow the new primary, or that an operator has moved, does not follow the old one.
             if (
                 !snapshot.IsReplica
                 || await reader.SourceOfAsync(input.Ticket.ClusterId, snapshot, cancellationToken) is not { } source
@@ -79,7 +79,7 @@ public sealed class LostReplicaDetacher(
         }
         catch (InstanceUnreachableException)
         {
-            // Whoever cannot be reached cannot be detached: it is in downtime.
+            // An unreachable replica cannot be detached, so it gets a downtime.
             return "";
         }
         catch (Exception exception) when (exception is InstanceOperationException or RecoverySupersededException)
@@ -106,7 +106,7 @@ public sealed class LostReplicaDetacher(
         return !isApplied;
     }
 
-    // Without its receiver it follows nobody either, and its relay log stays; on MariaDB only if it does not position itself by GTID.
+    // With its receiver stopped it follows no source either, and keeps its relay log. MariaDB keeps it only without GTID positioning.
     private static async Task<string> KeepRelayLogAsync(
         FencedSession replica,
         InstanceKey source,

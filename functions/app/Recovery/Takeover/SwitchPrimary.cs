@@ -96,7 +96,7 @@ public sealed class SwitchPrimary(
             && await PromotionSequence.IsDoneAsync(engines.For(candidate.Key), candidate.Key, cancellationToken);
         if (isPromoted)
         {
-            // The promotion is a fact, whoever is in charge by now.
+            // The promotion has happened, even if another recovery is in charge by now.
             candidate.AuthorizeByLocks();
             await AnnounceAsync(input, candidate, cancellationToken);
             await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);

@@ -15,7 +15,7 @@ public sealed class SwitchoverCatchUp(
     TimeProvider time
 )
 {
-    // InnoDB refreshes its list of transactions only if nobody has read it for 100 ms.
+    // InnoDB refreshes its list of transactions only if it has not been read for 100 ms.
     private static readonly TimeSpan ActivityPause = TimeSpan.FromMilliseconds(120);
 
     /// <summary>Waits until the candidate has applied what the old primary had at a probe.</summary>

@@ -257,7 +257,7 @@ public sealed class SwitchoverUndo(
         }
         catch (Exception exception) when (IsExpected(exception))
         {
-            // The standby reconnects by itself after its interval.
+            // The standby reconnects automatically after its interval.
         }
     }
 

@@ -9,7 +9,7 @@ namespace Ham4Db.Functions.State.Clusters;
 /// <param name="Reason">Why it was refused, and what would help.</param>
 /// <param name="BlockingUid">The recovery that blocks it; empty when something else does.</param>
 /// <param name="At">When it was last refused (UTC).</param>
-/// <param name="Until">When the block ends by itself (UTC); null when only a person can end it.</param>
+/// <param name="Until">When the block expires (UTC); null if only an operator can end it.</param>
 public sealed record BlockedRecovery(
     InstanceKey Instance,
     AnalysisCode Code,

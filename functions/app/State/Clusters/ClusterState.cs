@@ -69,7 +69,7 @@ public sealed record ClusterState : StoredRecord
     /// <summary>Hosts under which replicas are to find an instance, by its key as text.</summary>
     public IReadOnlyDictionary<string, string> VirtualNames { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Alias that somebody gave the cluster, stronger than any other; empty for none.</summary>
+    /// <summary>The alias that an operator gave the cluster, which takes precedence over any other; empty for none.</summary>
     public string AliasOverride { get; init; } = "";
 
     /// <summary>Alias by ClusterNameToAlias that the cluster had under the name of an earlier primary: who knows it by that goes on to. Empty for none.</summary>

@@ -26,7 +26,7 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>Transactions that it has and the new primary lacks; null while unknown, empty for none.</summary>
     public string? ErrantGtidSet { get; init; }
 
-    /// <summary>Whose replication filters left out rows that the new primary lacks for that and this one may have; null for nobody.</summary>
+    /// <summary>The replica whose filters omitted rows that the new primary lacks and this server may have; null for none.</summary>
     public InstanceKey? FilteredBy { get; init; }
 
     /// <summary>Without GTIDs, in words what it has in its binary log and the new primary lacks; empty for nothing and while unknown.</summary>
@@ -35,13 +35,13 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>Why it has not rejoined; empty while nothing was tried.</summary>
     public string Problem { get; init; } = "";
 
-    /// <summary>It passed on every transaction before it acknowledged it: what it alone has from before its end, nobody was told of. As far as its settings say; a session may ask for less.</summary>
+    /// <summary>By its settings, it replicated every transaction before confirming it, so no client saw its unreplicated ones succeed. A session can override those settings.</summary>
     public bool WasLossless { get; init; }
 
     /// <summary>It was stopped to be set back, and that is gone on with though it does not answer.</summary>
     public bool IsBegun { get; init; }
 
-    /// <summary>It is not set back by itself: a person has to see what would be discarded, and to ask for it.</summary>
+    /// <summary>It is not rewound automatically. An operator must review what would be discarded, and request it.</summary>
     public bool AwaitsDecision { get; init; }
 
     /// <summary>The decision of a person to set it back whatever it alone has; empty for none.</summary>
@@ -94,7 +94,7 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>The successor and the replicas that were moved to it; empty until the promotion has completed.</summary>
     public IReadOnlyList<InstanceKey> Moved { get; init; } = [];
 
-    /// <summary>It could not be fenced when it was demoted, and nobody has seen it read-only since.</summary>
+    /// <summary>It could not be fenced when it was demoted, and no probe has seen it read-only since.</summary>
     public bool IsUnfenced { get; init; }
 
     /// <summary>The manager's clock at the demotion; null in rows of releases that did not record it.</summary>

@@ -42,7 +42,7 @@ public sealed class FleetDirectory : IEnumerable<DirectoryEntry>
     public IReadOnlyList<DirectoryEntry> Of(string clusterId) => ByCluster.GetValueOrDefault(clusterId, []);
 
     /// <summary>Addresses at which a server was last seen, of whatever engine.</summary>
-    /// <param name="serverId">Its identity; nobody has an empty one.</param>
+    /// <param name="serverId">Its identity; an empty one matches no server.</param>
     public IEnumerable<DirectoryEntry> At(string serverId) => _byServer.GetValueOrDefault(serverId, []);
 
     /// <summary>The directory after a change of a row.</summary>

@@ -3,7 +3,7 @@ namespace Ham4Db.Functions.State.Managers;
 /// <summary>A manager that shares the store with others.</summary>
 /// <param name="Name">Its name: no other one has it, and none had it before.</param>
 /// <param name="Address">Where it serves.</param>
-/// <param name="Beat">Rises with each sign of life. No clock decides whether it lives: whoever watches sees whether this moves.</param>
+/// <param name="Beat">Increases with each heartbeat. Other managers watch whether it changes, so no clocks are compared.</param>
 /// <param name="At">When it gave the last one (UTC, by its clock): to be shown, and compared with nothing.</param>
 public sealed record ManagerRecord(string Name, string Address, long Beat, DateTimeOffset At)
 {

@@ -23,7 +23,7 @@ public sealed record RecoveryOutcome
     /// <summary>What went wrong, a sentence each.</summary>
     public IReadOnlyList<string> Errors { get; init; } = [];
 
-    /// <summary>Though there is no new primary for sure, the old one must not be it again by itself: another instance may accept writes.</summary>
+    /// <summary>No new primary is confirmed, but another instance may accept writes, so the old one must not get its role back automatically.</summary>
     public bool StaysDemoted { get; init; }
 
     /// <summary>It was neither completed nor undone, and can be resumed.</summary>

@@ -67,7 +67,7 @@ public sealed record RecoveryRecord : StoredRecord
             _ => Errors.Count + LostReplicas.Count == 0 ? RecoveryResult.Succeeded : RecoveryResult.Degraded,
         };
 
-    /// <summary>Nobody is promoted, and what was begun is undone.</summary>
+    /// <summary>No server is promoted, and the steps so far are undone.</summary>
     public bool IsBeingUndone { get; init; }
 
     /// <summary>The plan that was executed, or the one that says why nothing was.</summary>
@@ -79,10 +79,10 @@ public sealed record RecoveryRecord : StoredRecord
     /// <summary>What went wrong, a sentence each.</summary>
     public IReadOnlyList<string> Errors { get; init; } = [];
 
-    /// <summary>Who acknowledged it; null while nobody has.</summary>
+    /// <summary>The acknowledgment; null until an operator gives one.</summary>
     public Acknowledgement? Acknowledgement { get; init; }
 
-    /// <summary>Whether an operator has yet to take note of it. Whoever requested a successful switchover knows of it.</summary>
+    /// <summary>Whether an operator has yet to acknowledge it. A successful switchover needs no acknowledgment, because an operator requested it.</summary>
     public bool AwaitsAcknowledgment() =>
         EndedAt is not null
         && Acknowledgement is null

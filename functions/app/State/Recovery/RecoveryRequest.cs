@@ -8,7 +8,7 @@ namespace Ham4Db.Functions.State.Recovery;
 /// <summary>Input of a recovery.</summary>
 public sealed record RecoveryRequest : StoredRecord
 {
-    /// <summary>Actor of recoveries that nobody asked for.</summary>
+    /// <summary>The actor of automatic recoveries.</summary>
     public const string AutomaticActor = "ham4db";
 
     /// <summary>The ID of the nonexistent cluster that the startup self-test recovers.</summary>
@@ -59,7 +59,7 @@ public sealed record RecoveryRequest : StoredRecord
     /// <summary>A person asked: blocks and switches are passed over.</summary>
     public bool IsForced { get; init; }
 
-    /// <summary>Somebody asks to replace the primary whether it answers or not.</summary>
+    /// <summary>An operator wants the primary replaced even if it responds.</summary>
     public bool IgnoreLiveness { get; init; }
 
     /// <summary>Treat the primary as dead even if it answers: it is fenced first. One with an older state answers, and must not go on as the primary.</summary>
@@ -78,7 +78,7 @@ public sealed record RecoveryRequest : StoredRecord
     /// <summary>Who asked.</summary>
     public string Actor { get; init; } = AutomaticActor;
 
-    /// <summary>The process that found the primary dead; empty when it is somebody's word.</summary>
+    /// <summary>The process that found the primary dead; empty for an operator's request.</summary>
     public string SeenBy { get; init; } = "";
 
     /// <summary>The manager that is gone and whose recovery, <see cref="Uid"/>, is gone on with; empty for a new one.</summary>
@@ -102,7 +102,7 @@ public sealed record RecoveryRequest : StoredRecord
     /// </summary>
     public int LockQuorum { get; init; }
 
-    /// <summary>The primary is read-only because it has restarted, and not because somebody made it so.</summary>
+    /// <summary>The primary is read-only because it has restarted, and not by an operator's choice.</summary>
     public bool FollowsRestart { get; init; }
 
     /// <summary>How long a switchover may stop writes; null for the cluster's budget.</summary>

@@ -20,7 +20,7 @@ public sealed class StepRepository(ITableStore store)
     public Task<List<RecoveryStepRecord>> ListAsync(string uid, CancellationToken cancellationToken) =>
         _recoverySteps.ListAsync(new RowRange(uid), cancellationToken);
 
-    /// <summary>Ends the steps of a recovery that nobody ended: the process died in them. What is on its way to webhooks goes on by itself.</summary>
+    /// <summary>Ends the steps of a recovery whose process died in them. Pending webhook deliveries continue.</summary>
     public async Task EndInterruptedAsync(string uid, DateTimeOffset at, CancellationToken cancellationToken)
     {
         foreach (

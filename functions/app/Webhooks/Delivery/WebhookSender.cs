@@ -11,7 +11,7 @@ using Ham4Db.Functions.Webhooks.Bodies;
 namespace Ham4Db.Functions.Webhooks.Delivery;
 
 /// <summary>
-/// Sends one event to one address, once. Redirects are not followed, and no connection goes to an address that is forbidden: whoever answers for a name
+/// Sends one event to one address, once. Redirects are not followed, and no connection goes to an address that is forbidden: the owner of a DNS name
 /// must not be able to send us elsewhere.
 /// </summary>
 public sealed class WebhookSender(TimeProvider time) : IDisposable

@@ -22,7 +22,7 @@ namespace Ham4Db.Functions.Api.V2.Contracts;
 /// <param name="Outlook">What would happen if its primary died now; null while it has none that is well.</param>
 /// <param name="IsRecovering">A recovery runs.</param>
 /// <param name="ProbedAt">When the latest round of probes ended (UTC); null before the first.</param>
-/// <param name="IsStale">Nobody has probed it for several polling periods: all of this is how it was then.</param>
+/// <param name="IsStale">No manager has probed it for several polling periods, so all of this may be outdated.</param>
 /// <param name="FailoverHold">What would keep a failover from starting automatically now; null for nothing.</param>
 /// <param name="Health">The verdict on the cluster, with its reasons.</param>
 /// <param name="Protection">Whether it is protected, and what it lacks.</param>

@@ -50,10 +50,10 @@ internal sealed record QueueView(string Name, int Waiting, int Later, double? Ol
 }
 
 /// <summary>A process that probes.</summary>
-/// <param name="Process">Its machine; empty for clusters that nobody has probed yet.</param>
+/// <param name="Process">Its machine; empty for clusters that have not been probed yet.</param>
 /// <param name="Clusters">Clusters that it probed last.</param>
 /// <param name="Instances">Their instances.</param>
-/// <param name="OldestSeconds">Age of the probes of the one of them that was probed longest ago; null where nobody has yet.</param>
+/// <param name="OldestSeconds">The age of the oldest probe among its clusters; null if none was probed yet.</param>
 internal sealed record ProberView(string Process, int Clusters, int Instances, double? OldestSeconds);
 
 /// <summary>A manager that shares the store with others.</summary>

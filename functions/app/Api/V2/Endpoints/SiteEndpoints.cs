@@ -140,7 +140,7 @@ internal sealed class SiteEndpoints(
 
         placement = placement with { AcrossZones = body.AcrossZones ?? placement.AcrossZones };
 
-        // Whoever turns the requirement off may be ending an outage, so nothing stands in the way.
+        // An operator who turns the requirement off may be ending an outage, so nothing is checked.
         var isRelaxed = body is { AcrossZones: false, Instances: null or [] };
         return
             !isRelaxed

@@ -23,12 +23,12 @@ internal sealed class EventsEndpoint(
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
 
-    // A browser connects anew by itself, and then says again who it is.
+    // A browser reconnects automatically, and then authenticates again.
     private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
 
     private readonly StreamLimit _seats = new();
 
-    /// <summary>Whoever does not take an event for so long is cut off; they go on from where they were when they come back.</summary>
+    /// <summary>A client that reads no event for this long is disconnected. It resumes from its position when it reconnects.</summary>
     internal TimeSpan Patience { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Streams that are open.</summary>

@@ -8,7 +8,7 @@ namespace Ham4Db.Functions.Api.V2.Http;
 
 /// <summary>
 /// Does a call with an Idempotency-Key once, however often and wherever it is made: the call is written before it is done, and its answer after that. One that changed
-/// nothing is forgotten, so that it may be made again. One whose process died is done anew by whoever makes it next; what it starts has the same id each time, and is
+/// nothing is forgotten, so that it may be made again. One whose process died runs again at the next retry; what it starts has the same id each time, and is
 /// therefore started once.
 /// </summary>
 internal sealed class IdempotencyFilter(
