@@ -1,4 +1,5 @@
 using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
 using Ham4Db.OpenGaussAgent.Hosting;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Joining;
@@ -11,7 +12,13 @@ if (await HostCommands.TryRunAsync(args) is { } exitCode)
 }
 
 var check = args is ["--check", ..];
-var rest = check ? args[1..] : args;
+var afterStop = args is ["--after-stop", ..];
+var rest = check || afterStop ? args[1..] : args;
+if (afterStop && Environment.GetEnvironmentVariable("SERVICE_RESULT") != "watchdog")
+{
+    return 0;
+}
+
 if (rest is ["--version"])
 {
     Console.WriteLine($"ham4db-agent {InstanceDescription.AgentVersion}");
@@ -38,6 +45,18 @@ try
 catch (ConfigurationException e)
 {
     Console.Error.WriteLine(e.Message);
+    return 2;
+}
+
+if (afterStop)
+{
+    return HungAgentFence.Run(options);
+}
+
+// A missing device does not keep the agent from starting, because it can fence the server without it.
+if (check && options.Fencing.WatchdogDevice is { Length: > 0 } device && !File.Exists(device))
+{
+    Console.Error.WriteLine($"Fencing:WatchdogDevice is '{device}'; there is no such device.");
     return 2;
 }
 

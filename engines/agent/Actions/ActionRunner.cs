@@ -3,6 +3,7 @@ using Ham4Db.OpenGaussAgent.Hosting;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Protocol;
 using Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.OpenGaussAgent.Restarting;
 using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
 
 namespace Ham4Db.OpenGaussAgent.Actions;
@@ -14,6 +15,7 @@ internal sealed class ActionRunner(
     IDatabase database,
     RebuildActions rebuild,
     IdentityCheck identity,
+    RestartGate restarts,
     ILogger logger,
     IHostApplicationLifetime lifetime,
     TimeProvider time
@@ -194,6 +196,8 @@ internal sealed class ActionRunner(
 
     private async Task DoAsync(ActRequest request, CancellationToken stopping)
     {
+        await restarts.AdmitAsync(request, stopping);
+
         // Every action that replaces data passes here. One that resumes has passed before, and has changed the directory since.
         if (request.Action is Action.Build or Action.Copy or Action.Install && !IsResuming(request))
         {

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
+using Ham4Db.OpenGaussAgent.Fencing;
 
 namespace Ham4Db.OpenGaussAgent.Commands;
 
@@ -23,6 +24,10 @@ internal sealed class CommandRunner
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        foreach (var name in SystemdWatchdog.Variables)
+        {
+            start.Environment.Remove(name);
+        }
         foreach (var (name, value) in command.Variables)
         {
             start.Environment[name] = value;

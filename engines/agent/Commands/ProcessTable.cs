@@ -31,6 +31,17 @@ internal static partial class ProcessTable
 
     public static bool IsAlive(int pid) => Find(pid) is { State: not ('Z' or 'X') };
 
+    /// <summary>The command line of a process; empty if it cannot be read.</summary>
+    public static string[] ArgumentsOf(int pid) =>
+        TryRead($"/proc/{pid}/cmdline").Split('\0', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>The systemd service of a process, given by its ID or as "self"; empty for none.</summary>
+    public static string UnitOf(string process) =>
+        TryRead($"/proc/{process}/cgroup")
+            .Split('/', '\n')
+            .LastOrDefault(part => part.EndsWith(".service", StringComparison.Ordinal))
+        ?? "";
+
     /// <summary>Ends a process with all that descend from it, if it is still the one that started then.</summary>
     public static void Kill(int pid, long startTicks)
     {

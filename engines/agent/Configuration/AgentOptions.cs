@@ -36,4 +36,6 @@ internal sealed record AgentOptions
     public ServerOptions Server { get; init; } = new();
 
     public FencingOptions Fencing { get; init; } = new();
+
+    public RestartOptions Restart { get; init; } = new();
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.OpenGaussAgent.Rebuilding;
 
 namespace Ham4Db.OpenGaussAgent.Configuration;
 
@@ -51,6 +52,7 @@ internal static class AgentOptionsCheck
         {
             CheckMySql(options, errors);
         }
+        CheckRecovery(options, errors);
         CheckAdvertised(options, errors);
         CheckAccess(options.Access, listen, errors);
         CheckOriginal(options.Original, options.Port, errors);
@@ -71,6 +73,32 @@ internal static class AgentOptionsCheck
         if (options.Original.Port != 0)
         {
             errors.Add("Original:Port is not supported for MySQL and MariaDB.");
+        }
+    }
+
+    private static void CheckRecovery(AgentOptions options, List<string> errors)
+    {
+        var restore = options.Database.RestoreCommand;
+        if (options.Database.Engine == Engine.Opengauss && options.Restart.Enabled)
+        {
+            errors.Add("Restart:Enabled is not supported for openGauss, whose standbys the managers restart.");
+        }
+        if (options.Database.Engine == Engine.Opengauss && restore.Count > 0)
+        {
+            errors.Add("Database:RestoreCommand is not supported for openGauss, which is rebuilt in place.");
+        }
+        if (
+            restore.Count > 0
+            && !restore.Skip(1).Any(word => word.Contains(BackupRestore.Placeholder, StringComparison.Ordinal))
+        )
+        {
+            errors.Add(
+                $"Database:RestoreCommand needs {BackupRestore.Placeholder} in an argument. Otherwise it might overwrite the server's own data."
+            );
+        }
+        if (options.Fencing.WatchdogDevice is { Length: > 0 } device && !Path.IsPathRooted(device))
+        {
+            errors.Add($"Fencing:WatchdogDevice is '{device}'; it must be the full path of a device.");
         }
     }
 

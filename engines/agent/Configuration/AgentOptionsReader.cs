@@ -94,6 +94,7 @@ internal static class AgentOptionsReader
             // MySQL and MariaDB are fenced only by the lease.
             Fencing =
                 options.Database.Engine == Engine.Mysql ? options.Fencing with { Enabled = false } : options.Fencing,
+            Restart = ReadRestart(reader, options),
             AdvertisedAddress = reader.Text(
                 "AdvertisedAddress",
                 AdvertisedAddress.Choose(listen, options.Server.Addresses)
@@ -144,6 +145,7 @@ internal static class AgentOptionsReader
             LogFile = reader.Text("Database:LogFile", Path.Combine(stateFolder, "postgresql.log")),
             ConfigFile = reader.Text("Database:ConfigFile"),
             StartCommand = engine == Engine.Postgresql ? reader.List("Database:StartCommand", []) : [],
+            RestoreCommand = reader.List("Database:RestoreCommand", []),
             KeepFiles = reader.List("Database:KeepFiles", preset.KeepFiles),
             Manager = reader.Choice(
                 "Database:Manager",
@@ -227,6 +229,17 @@ internal static class AgentOptionsReader
         };
     }
 
+    // Whoever has configured an agent by hand may have other means of restarting the server.
+    private static RestartOptions ReadRestart(SettingReader reader, AgentOptions options) =>
+        new()
+        {
+            Enabled = reader.Flag(
+                "Restart:Enabled",
+                options.HostFolder.Length > 0 && options.Database.Engine != Engine.Opengauss
+            ),
+            After = reader.Seconds("Restart:AfterSeconds", options.Restart.After, 0.1, 3600),
+        };
+
     private static FencingOptions ReadFencing(SettingReader reader)
     {
         var preset = new FencingOptions();
@@ -241,6 +254,7 @@ internal static class AgentOptionsReader
             Interval = reader.Seconds("Fencing:IntervalSeconds", preset.Interval, 0.05, 60),
             StopTimeout = reader.Seconds("Fencing:StopTimeoutSeconds", preset.StopTimeout, 0.5, 600),
             ServerPromotesAfter = promotesAfter,
+            WatchdogDevice = reader.Text("Fencing:WatchdogDevice"),
         };
     }
 

@@ -39,6 +39,9 @@ internal sealed record DatabaseOptions
     /// <summary>Starts PostgreSQL through its service manager; empty: with pg_ctl or pg_ctlcluster.</summary>
     public IReadOnlyList<string> StartCommand { get; init; } = [];
 
+    /// <summary>Restores a backup into the directory that replaces <c>{folder}</c> in its arguments; empty for none.</summary>
+    public IReadOnlyList<string> RestoreCommand { get; init; } = [];
+
     /// <summary>Files of the data folder that are this node's own, and stay when it is built from another.</summary>
     public IReadOnlyList<string> KeepFiles { get; init; } =
     ["postgresql.conf", "postgresql.auto.conf", "pg_hba.conf", "pg_ident.conf"];

@@ -12,6 +12,9 @@ internal sealed record FencingOptions
     /// <summary>The time between renewals.</summary>
     public TimeSpan Renewal => Lease / 5;
 
+    /// <summary>The watchdog device that resets the host if the agent hangs beside a primary; empty for none.</summary>
+    public string WatchdogDevice { get; init; } = "";
+
     /// <summary>If its managers offer no lease, a primary stops after it has lost them and its synchronous standbys.</summary>
     public bool Enabled { get; init; }
 

@@ -16,6 +16,7 @@ internal sealed class LeaseGuard(
     IDatabase database,
     WriteLease lease,
     WitnessPoll witnesses,
+    Watchdogs watchdogs,
     OperationDesk desk,
     StateStore store,
     ServerProcess process,
@@ -40,6 +41,15 @@ internal sealed class LeaseGuard(
     // The fence keeps openGauss from running as a primary, and its rejoin starts it before a manager disowns it.
     private bool IsFenced => database is { CanFence: true, CanDemote: false } && desk.State.FenceReason is not null;
 
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await base.StopAsync(cancellationToken);
+        lock (_signals)
+        {
+            watchdogs.Release();
+        }
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         // The previous agent may have died between the signal and its record.
@@ -47,6 +57,7 @@ internal sealed class LeaseGuard(
         {
             lease.Change(state => state with { IsSuspended = true });
         }
+        watchdogs.FeedFor(options.Fencing.Lease * 2);
         var firstPoll = witnesses.RunAsync(stoppingToken);
         var polling = KeepPollingAsync(firstPoll, stoppingToken);
         if (!lease.State.IsSuspended)
@@ -127,6 +138,7 @@ internal sealed class LeaseGuard(
                     Log.Suspended(logger, lease.Confirmations, lease.State.Witnesses.Count);
                 }
             }
+            watchdogs.Feed(isEnforced: !mayRun);
         }
         return Task.CompletedTask;
     }

@@ -37,18 +37,7 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
         ];
 
     /// <summary>The number of witnesses whose confirmation is current.</summary>
-    public int Confirmations
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return State.Witnesses.Count(witness =>
-                    HasCurrent(_confirmations, witness) || HasCurrent(_relayed, witness)
-                );
-            }
-        }
-    }
+    public int Confirmations => ConfirmationsAfter(TimeSpan.Zero);
 
     /// <summary>The witnesses whose agents have missed a renewal. The managers ask those replicas instead.</summary>
     public IReadOnlyList<string> LateWitnesses => FindSilent(options.Fencing.Renewal * 2);
@@ -56,20 +45,24 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     /// <summary>The witnesses whose agents have been silent for longer than a restart takes.</summary>
     public IReadOnlyList<string> UnreachedWitnesses => FindSilent(UnreachedAfter);
 
-    public bool Holds
+    public bool Holds => HoldsAfter(TimeSpan.Zero);
+
+    /// <summary>The time after which the lease has expired unless it is renewed, rounded up to a second.</summary>
+    public TimeSpan Remaining
     {
         get
         {
-            lock (_lock)
+            var seconds = (int)Math.Ceiling(options.Fencing.Lease.TotalSeconds);
+            while (seconds > 1 && !HoldsAfter(TimeSpan.FromSeconds(seconds - 1)))
             {
-                // A manager on a shared store speaks for all who reach it. The others need a majority of all members.
-                var deniesMajority = Grants.Exists(terms =>
-                    terms.Members > 0 && (Confirmations + 1) * 2 >= terms.Members
-                );
-                return Confirmations * 2 >= State.Witnesses.Count || IsUnopposed || deniesMajority;
+                seconds--;
             }
+            return TimeSpan.FromSeconds(seconds);
         }
     }
+
+    /// <summary>Every manager that answers knows the server as the primary, and is not replacing it.</summary>
+    public bool IsUndisputed => Answers is [_, ..] answers && answers.TrueForAll(Consents);
 
     /// <summary>A manager says that the server has a successor, and the witnesses do not all contradict it.</summary>
     public bool IsReplaced =>
@@ -82,22 +75,7 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     public bool IsDisowned =>
         Answers is [_, ..] answers && answers.TrueForAll(terms => terms.Verdict == LeaseTerms.NotPrimary);
 
-    private List<LeaseTerms> Answers
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return
-                [
-                    .. _answers
-                        .Where(answer => IsCurrent(answer.Value.AskedAt) && !IsRemoved(answer.Key))
-                        .Select(answer => answer.Value.Terms)
-                        .OfType<LeaseTerms>(),
-                ];
-            }
-        }
-    }
+    private List<LeaseTerms> Answers => AnswersAfter(TimeSpan.Zero);
 
     private List<LeaseTerms> Grants => Answers.FindAll(terms => terms.Verdict == LeaseTerms.Granted);
 
@@ -106,9 +84,6 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     private int Managers => options.Server.Addresses.Distinct().Count();
 
     private bool IsUnanimous => Managers > 0 && Grants.Count == Managers;
-
-    // The store can be on this very server, so its managers must be able to wake it without the store.
-    private bool IsUnopposed => Managers > 0 && Answers.Count(Consents) == Managers;
 
     /// <summary>Waits for the first renewal of an agent that has just started, or for its refusal.</summary>
     /// <param name="limit">The longest wait.</param>
@@ -187,6 +162,48 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
 
     private static bool Consents(LeaseTerms terms) => terms.Verdict == LeaseTerms.Granted || terms.IsUnopposed;
 
+    private bool HoldsAfter(TimeSpan ahead)
+    {
+        lock (_lock)
+        {
+            var answers = AnswersAfter(ahead);
+            var confirmations = ConfirmationsAfter(ahead);
+
+            // The store can be on this very server, so its managers must be able to wake it without the store.
+            var isUnopposed = Managers > 0 && answers.Count(Consents) == Managers;
+
+            // A manager on a shared store speaks for all who reach it. The others need a majority of all members.
+            var deniesMajority = answers.Exists(terms =>
+                terms is { Verdict: LeaseTerms.Granted, Members: > 0 } && (confirmations + 1) * 2 >= terms.Members
+            );
+            return confirmations * 2 >= State.Witnesses.Count || isUnopposed || deniesMajority;
+        }
+    }
+
+    private int ConfirmationsAfter(TimeSpan ahead)
+    {
+        lock (_lock)
+        {
+            return State.Witnesses.Count(witness =>
+                HasCurrent(_confirmations, witness, ahead) || HasCurrent(_relayed, witness, ahead)
+            );
+        }
+    }
+
+    private List<LeaseTerms> AnswersAfter(TimeSpan ahead)
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. _answers
+                    .Where(answer => IsCurrent(answer.Value.AskedAt, ahead) && !IsRemoved(answer.Key))
+                    .Select(answer => answer.Value.Terms)
+                    .OfType<LeaseTerms>(),
+            ];
+        }
+    }
+
     // The age is counted back from the request, so the confirmation is never taken for newer than it is.
     private void HearRelayed(LeaseReplica replica, long askedAt)
     {
@@ -211,8 +228,8 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
         }
     }
 
-    private bool HasCurrent(Dictionary<string, long> confirmations, Witness witness) =>
-        confirmations.TryGetValue(witness.Name, out var at) && IsCurrent(at);
+    private bool HasCurrent(Dictionary<string, long> confirmations, Witness witness, TimeSpan ahead) =>
+        confirmations.TryGetValue(witness.Name, out var at) && IsCurrent(at, ahead);
 
     // A manager that is cut off with the primary also finds the replicas gone, so its word alone does not remove them.
     private bool HasLeft(Witness witness) =>
@@ -226,5 +243,6 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     // Its last grant must not stand in for that of a manager that remains.
     private bool IsRemoved(Uri manager) => options.HostFolder.Length > 0 && !options.Server.Addresses.Contains(manager);
 
-    private bool IsCurrent(long askedAt) => time.GetElapsedTime(askedAt) < options.Fencing.Lease;
+    private bool IsCurrent(long askedAt, TimeSpan ahead) =>
+        time.GetElapsedTime(askedAt) + ahead < options.Fencing.Lease;
 }

@@ -4,6 +4,7 @@ using Ham4Db.OpenGaussAgent.Access;
 using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Fencing;
 using Ham4Db.OpenGaussAgent.Http;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Joining;
@@ -12,6 +13,7 @@ using Ham4Db.OpenGaussAgent.OpenGauss;
 using Ham4Db.OpenGaussAgent.PostgreSql;
 using Ham4Db.OpenGaussAgent.Protocol;
 using Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.OpenGaussAgent.Restarting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 
@@ -52,6 +54,11 @@ internal static class AgentHost
             .AddSingleton<HttpAnswers>()
             .AddHostedService<LoginCheck>();
         AddEngine(builder.Services, options.Database);
+        AddWatchdogs(builder.Services, options.Fencing);
+        if (options.Restart.Enabled)
+        {
+            builder.Services.AddSingleton<ServiceUnit>().AddHostedService<CrashRestart>();
+        }
         if (options.HostFolder.Length > 0)
         {
             AddJoinedHost(builder.Services, options.Database.Engine);
@@ -126,7 +133,8 @@ internal static class AgentHost
             case Engine.Postgresql:
                 services
                     .AddSingleton<IDatabase, PostgreSqlDatabase>()
-                    .AddSingleton<IDataReplacement, PostgreSqlReplacement>();
+                    .AddSingleton<IDataReplacement, PostgreSqlReplacement>()
+                    .AddSingleton<IRestartMethod, PostgreSqlRestart>();
                 return;
             case Engine.Mysql when database.MySql.IsMariaDb:
                 services.AddSingleton<ICopyMethod, MariaDbBackup>().AddSingleton<BackupDonor>();
@@ -145,7 +153,21 @@ internal static class AgentHost
             .AddSingleton<FileLayout>()
             .AddSingleton<IDatabase, MySqlDatabase>()
             .AddSingleton<IDataReplacement, MySqlReplacement>()
+            .AddSingleton<IRestartMethod, MySqlRestart>()
+            .AddSingleton<BackupRestore>()
             .AddHostedService<ReplicaAdmission>();
+    }
+
+    private static void AddWatchdogs(IServiceCollection services, FencingOptions fencing)
+    {
+        if (SystemdWatchdog.FindSocket() is { } socket)
+        {
+            services.AddSingleton<IWatchdog>(_ => new SystemdWatchdog(socket, fencing));
+        }
+        if (fencing.WatchdogDevice.Length > 0)
+        {
+            services.AddSingleton<IWatchdog, HardwareWatchdog>();
+        }
     }
 
     private static void AddJoinedHost(IServiceCollection services, Engine engine)

@@ -5,6 +5,7 @@ using Ham4Db.OpenGaussAgent.Fencing;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Rebuilding;
 using Ham4Db.OpenGaussAgent.Registration;
+using Ham4Db.OpenGaussAgent.Restarting;
 
 namespace Ham4Db.OpenGaussAgent.Hosting;
 
@@ -20,6 +21,7 @@ internal static class AgentLogic
             .AddSingleton<OperationDesk>()
             .AddSingleton<LeaseTable>()
             .AddSingleton<TermFile>()
+            .AddSingleton<RestartGate>()
             .AddSingleton<ActionRunner>()
             .AddSingleton<RebuildJournal>()
             .AddSingleton<RebuildActions>()
@@ -29,6 +31,7 @@ internal static class AgentLogic
             .AddSingleton<Contacts>()
             .AddSingleton(provider => provider.GetRequiredService<StateStore>().LoadLease())
             .AddSingleton<WriteLease>()
+            .AddSingleton<Watchdogs>()
             .AddSingleton<WitnessPoll>()
             .AddSingleton<SourceReport>()
             .AddHostedService(provider => provider.GetRequiredService<ServerProof>())

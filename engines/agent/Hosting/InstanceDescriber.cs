@@ -40,6 +40,7 @@ internal sealed class InstanceDescriber(
         instance.NextStart = request.CheckStart ? await database.CheckStartAsync(request, cancellationToken) : null;
         instance.Disks.AddRange(DiskSpace.Measure(options.Database.DataFolder, database.StorageFolders));
         instance.Data = request.InspectData ? data.Inspect() : null;
+        instance.Data?.CanRestore = options.Database.RestoreCommand.Count > 0;
         instance.Setup =
             request.InspectSetup && instance.Answers ? await database.InspectSetupAsync(cancellationToken) : null;
         if (instance.Data is not null && request.Member is not null)

@@ -121,4 +121,17 @@ internal static partial class Log
 
     [LoggerMessage(61, LogLevel.Warning, "This host's settings and certificate may be outdated: {Message}")]
     public static partial void NotCurrent(ILogger logger, string message);
+
+    [LoggerMessage(
+        70,
+        LogLevel.Warning,
+        "The server has crashed. The agent restarts it, unable to accept writes (attempt {Attempt})."
+    )]
+    public static partial void RestartsCrashed(ILogger logger, int attempt);
+
+    [LoggerMessage(71, LogLevel.Warning, "The server is down, and the agent has not restarted it. {Reason}")]
+    public static partial void NotRestarted(ILogger logger, string reason);
+
+    [LoggerMessage(72, LogLevel.Error, "The watchdog {Device} may not fence this host in time: {Message}")]
+    public static partial void WatchdogFailed(ILogger logger, string device, string message);
 }

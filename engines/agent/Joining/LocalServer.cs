@@ -1,5 +1,6 @@
 using System.Globalization;
 using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.OpenGaussAgent.Commands;
 using Ham4Db.OpenGaussAgent.Instances;
 
 namespace Ham4Db.OpenGaussAgent.Joining;
@@ -21,11 +22,7 @@ internal sealed record LocalServer(string Product, int Pid, int Port, string Dat
     public string BinFolder => Path.GetDirectoryName(LinkOf($"/proc/{Pid}/exe")) ?? "";
 
     /// <summary>The systemd service whose process it is; empty for none.</summary>
-    public string Unit =>
-        File.ReadLines($"/proc/{Pid}/cgroup")
-            .SelectMany(line => line.Split('/'))
-            .LastOrDefault(part => part.EndsWith(".service", StringComparison.Ordinal))
-        ?? "";
+    public string Unit => ProcessTable.UnitOf($"{Pid}");
 
     /// <summary>Finds the servers by their processes, which work in their data directories.</summary>
     public static async Task<List<LocalServer>> FindAllAsync()

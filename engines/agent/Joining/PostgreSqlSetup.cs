@@ -14,6 +14,7 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
 {
     private const int OldestVersion = 13;
     private const int KeptWalMegabytes = 1024;
+    private const int MostSlotMegabytes = 100 * 1024;
 
     // No statement with a password may reach the server's log.
     private const string Preamble =
@@ -190,6 +191,12 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
             ]);
         }
 
+        // The managers retain WAL for members and backup tools only on a server that limits it.
+        if (request.Installs && running["max_slot_wal_keep_size"].Value == "-1")
+        {
+            var megabytes = new DriveInfo(Path.Combine(programs.DataFolder, "pg_wal")).TotalSize >> 20;
+            wanted.Add(("max_slot_wal_keep_size", $"{Math.Clamp(megabytes / 5, KeptWalMegabytes, MostSlotMegabytes)}"));
+        }
         var inherited = request.Shared?.Inherited.Where(setting => Inherited.Contains(setting.Key)) ?? [];
         wanted.AddRange(inherited.Select(setting => (setting.Key, setting.Value)));
         return wanted.FindAll(setting => running[setting.Name].Value != setting.Value);

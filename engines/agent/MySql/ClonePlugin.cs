@@ -39,6 +39,13 @@ internal sealed class ClonePlugin(DatabaseOptions options, MySqlServer server, T
         }
     }
 
+    // The backup is prepared already. Its auto.cnf would give the server the UUID of another one.
+    public Task PrepareAsync(string folder, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        File.Delete(Path.Combine(folder, "auto.cnf"));
+        return Task.CompletedTask;
+    }
+
     public async Task AbortAsync(CancellationToken cancellationToken)
     {
         var search =
@@ -73,13 +80,17 @@ internal sealed class ClonePlugin(DatabaseOptions options, MySqlServer server, T
         await server.QueryAsync("SELECT LOCATE(@@server_uuid, @@global.gtid_executed)", cancellationToken)
             is not [["0"]];
 
-    public async Task ConfigureAsync(CancellationToken cancellationToken)
+    public async Task ConfigureAsync(bool isRestored, CancellationToken cancellationToken)
     {
         // The plugin creates such tables empty.
         var others = MySqlReplacement
             .UserFiles(options.DataFolder)
             .Where(file => Path.GetExtension(file) is ".MYD" or ".CSV" or ".ARZ");
-        if (others.FirstOrDefault() is { } table)
+        if (isRestored)
+        {
+            await EnsurePositionAsync(cancellationToken);
+        }
+        else if (others.FirstOrDefault() is { } table)
         {
             throw new ActionFailedException(
                 $"The clone plugin copies only InnoDB tables, and the donor has {Path.GetRelativePath(options.DataFolder, table)}."
@@ -92,4 +103,24 @@ internal sealed class ClonePlugin(DatabaseOptions options, MySqlServer server, T
     }
 
     private static string Quote(string text) => $"'{MySqlHelper.EscapeString(text)}'";
+
+    // A server that knows fewer GTIDs than its data holds would apply those transactions twice.
+    private async Task EnsurePositionAsync(CancellationToken cancellationToken)
+    {
+        var path = Path.Combine(options.DataFolder, "xtrabackup_binlog_info");
+        var fields = File.Exists(path) ? (await File.ReadAllTextAsync(path, cancellationToken)).Split('\t', 3) : [];
+        if (
+            fields is [_, _, var gtids]
+            && await server.QueryAsync(
+                $"SELECT GTID_SUBSET({Quote(gtids.Trim())}, @@global.gtid_executed)",
+                cancellationToken
+            )
+                is not [["1"]]
+        )
+        {
+            throw new ActionFailedException(
+                "The restored server lacks GTIDs that xtrabackup_binlog_info lists. Restore the backup manually, set gtid_purged, and attach the server."
+            );
+        }
+    }
 }

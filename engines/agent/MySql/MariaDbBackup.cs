@@ -40,6 +40,11 @@ internal sealed class MariaDbBackup(
             WriteInput = (input, token) => DownloadAsync(request.Rebuild, input, token),
         };
         await RunAsync(extract, progress, cancellationToken);
+        await PrepareAsync(folder, progress, cancellationToken);
+    }
+
+    public async Task PrepareAsync(string folder, IActionProgress progress, CancellationToken cancellationToken)
+    {
         if (Directory.EnumerateFiles(folder, "*.isl", SearchOption.AllDirectories).Any())
         {
             throw new ActionFailedException(
@@ -62,7 +67,7 @@ internal sealed class MariaDbBackup(
         await server.QueryAsync("SELECT @@global.gtid_binlog_state", cancellationToken) is not [[""]];
 
     // A replica's exact position is in a table that was copied with the data. A primary's is only in the file.
-    public async Task ConfigureAsync(CancellationToken cancellationToken)
+    public async Task ConfigureAsync(bool isRestored, CancellationToken cancellationToken)
     {
         await _events.EnsureIdleAsync(cancellationToken);
         var logged = ReadPosition(options.DataFolder)

@@ -50,10 +50,12 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
         try
         {
             // Locks identify a directory under any of its paths.
-            var variables = await server.ReadVariablesAsync(["datadir"], cancellationToken);
+            var variables = await server.ReadVariablesAsync(["datadir", .. PendingOptions.Names], cancellationToken);
             var pid = DataLock.FindHolder(options.Database.DataFolder).Pid;
+            var configured = StartOptions.ReadAll(pid, options.Database.DataFolder, options.Database.MySql.IsMariaDb);
             return new()
             {
+                PendingRestart = { PendingOptions.Find(configured, variables) },
                 ServesDataFolder = pid > 0 && pid == DataLock.FindHolder(variables["datadir"]).Pid,
                 StartsReadOnly = StartsReadOnly(pid),
                 Account = server.User,

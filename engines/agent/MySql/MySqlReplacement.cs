@@ -11,6 +11,7 @@ internal sealed class MySqlReplacement(
     DatabaseOptions options,
     MySqlServer server,
     ICopyMethod method,
+    BackupRestore backup,
     FileLayout layout,
     RebuildJournal journal,
     TimeProvider time
@@ -51,7 +52,9 @@ internal sealed class MySqlReplacement(
         var folder = SwapOf(request).Copy;
         await method.AbortAsync(cancellationToken);
         Folders.Delete(folder);
-        var copying = method.CopyAsync(request, folder, progress, cancellationToken);
+        var copying = request.Rebuild.FromBackup
+            ? RestoreAsync(folder, progress, cancellationToken)
+            : method.CopyAsync(request, folder, progress, cancellationToken);
         var expected = request.Rebuild.ExpectedBytes;
         while (!copying.IsCompleted)
         {
@@ -129,6 +132,13 @@ internal sealed class MySqlReplacement(
 
     private DataSwap SwapOf(ActRequest request) => new(options, layout, journal, request.Order);
 
+    private async Task RestoreAsync(string folder, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        Folders.CreatePrivate(folder);
+        await backup.RunAsync(folder, "ibdata1", progress, cancellationToken);
+        await method.PrepareAsync(folder, progress, cancellationToken);
+    }
+
     private async Task SwitchAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
         if (journal.Has(request.Order, Installed))
@@ -152,7 +162,7 @@ internal sealed class MySqlReplacement(
                 "The server wrote to the copy, which now differs from the primary. Check its scheduled events, its init_file and its clients."
             );
         }
-        await method.ConfigureAsync(cancellationToken);
+        await method.ConfigureAsync(request.Rebuild.FromBackup, cancellationToken);
         journal.Mark(request.Order, Installed);
     }
 

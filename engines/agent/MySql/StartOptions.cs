@@ -13,21 +13,45 @@ internal static class StartOptions
     private static readonly string[] MariaDbGroups = [.. Groups, "[mariadb]", "[mariadbd]"];
 
     /// <summary>Whether the option files and arguments of a process set read_only; false if that is unknown.</summary>
-    public static bool AreReadOnly(int pid, string dataFolder, bool isMariaDb)
+    public static bool AreReadOnly(int pid, string dataFolder, bool isMariaDb) =>
+        OrUnknown(() => AreReadOnly(ArgumentsOf(pid), dataFolder, isMariaDb), unknown: false);
+
+    /// <summary>The same for the command line of a process that has ended.</summary>
+    public static bool AreReadOnly(IEnumerable<string> arguments, string dataFolder, bool isMariaDb) =>
+        OrUnknown(() => IsPersistedReadOnly(dataFolder) ?? AreReadOnly(arguments, isMariaDb), unknown: false);
+
+    /// <summary>The value that each option would have after a restart of a process; empty if that is unknown.</summary>
+    public static Dictionary<string, string> ReadAll(int pid, string dataFolder, bool isMariaDb) =>
+        OrUnknown(
+            () => LastValues(ReadGiven(ArgumentsOf(pid), isMariaDb).Concat(ReadPersisted(dataFolder))),
+            unknown: []
+        );
+
+    internal static bool AreReadOnly(IEnumerable<string> arguments, bool isMariaDb) =>
+        LastValues(ReadGiven(arguments, isMariaDb))
+            .Any(option =>
+                option.Key is "read_only" or "super_read_only"
+                && option.Value.ToUpperInvariant() is "ON" or "1" or "TRUE"
+            );
+
+    private static T OrUnknown<T>(Func<T> read, T unknown)
     {
         try
         {
-            var persisted = Path.Combine(dataFolder, "mysqld-auto.cnf");
-            var arguments = File.ReadAllText($"/proc/{pid}/cmdline").Split('\0');
-            return ReadPersisted(persisted) ?? AreReadOnly(arguments, isMariaDb);
+            return read();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {
-            return false;
+            return unknown;
         }
     }
 
-    internal static bool AreReadOnly(IEnumerable<string> arguments, bool isMariaDb)
+    private static string[] ArgumentsOf(int pid) => File.ReadAllText($"/proc/{pid}/cmdline").Split('\0');
+
+    private static Dictionary<string, string> LastValues(IEnumerable<(string Name, string Value)> options) =>
+        options.GroupBy(option => option.Name).ToDictionary(values => values.Key, values => values.Last().Value);
+
+    private static IEnumerable<(string Name, string Value)> ReadGiven(IEnumerable<string> arguments, bool isMariaDb)
     {
         var given = arguments
             .Where(word => word.StartsWith("--", StringComparison.Ordinal))
@@ -38,26 +62,27 @@ internal static class StartOptions
             named.Contains("defaults_file") || named.Contains("no_defaults")
                 ? named["defaults_file"]
                 : DefaultFiles.Where(File.Exists).Concat(named["defaults_extra_file"]);
-        return files
-            .SelectMany(file => Read(file, isMariaDb ? MariaDbGroups : Groups, depth: 0))
-            .Concat(given)
-            .Where(option => option.Name is "read_only" or "super_read_only")
-            .GroupBy(option => option.Name)
-            .Any(values => values.Last().Value.ToUpperInvariant() is "ON" or "1" or "TRUE");
+        return files.SelectMany(file => Read(file, isMariaDb ? MariaDbGroups : Groups, depth: 0)).Concat(given);
+    }
+
+    private static bool? IsPersistedReadOnly(string dataFolder)
+    {
+        var settings = ReadPersisted(dataFolder)
+            .Where(setting => setting.Name is "read_only" or "super_read_only")
+            .ToList();
+        return settings.Count == 0 ? null : settings.TrueForAll(setting => setting.Value is "ON" or "1");
     }
 
     // SET PERSIST overrides the option files.
-    private static bool? ReadPersisted(string path)
+    private static IEnumerable<(string Name, string Value)> ReadPersisted(string dataFolder)
     {
+        var path = Path.Combine(dataFolder, "mysqld-auto.cnf");
         var sections = File.Exists(path) ? JsonNode.Parse(File.ReadAllText(path)) as JsonObject : null;
-        var values = (sections ?? [])
+        return (sections ?? [])
             .Select(section => section.Value)
             .OfType<JsonObject>()
             .SelectMany(section => section)
-            .Where(setting => setting.Key is "read_only" or "super_read_only")
-            .Select(setting => (setting.Value as JsonObject)?["Value"]?.ToString())
-            .ToList();
-        return values.Count == 0 ? null : values.TrueForAll(value => value is "ON" or "1");
+            .Select(setting => (setting.Key, $"{(setting.Value as JsonObject)?["Value"]}"));
     }
 
     private static List<(string Name, string Value)> Read(string file, string[] groups, int depth)

@@ -100,6 +100,29 @@ internal sealed class BaseBackup(DatabasePrograms programs, PostgreSqlServer ser
         await File.WriteAllLinesAsync(StagedMark, links.Select(link => link.Name), cancellationToken);
     }
 
+    /// <summary>Makes the copy with a backup tool, and leaves the server as it is.</summary>
+    public async Task RestoreAsync(RestoredBackup backup, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        Delete(StagedMark);
+        foreach (var entry in Folders.Entries(Data + New))
+        {
+            Delete(entry);
+        }
+
+        var wal = FindLinks()
+            .Where(link => link.Name == Wal)
+            .Select(link => Path.Combine(link.Target, New))
+            .FirstOrDefault();
+        if (wal is not null)
+        {
+            Delete(wal);
+        }
+
+        await backup.StageAsync(Data + New, wal, progress, cancellationToken);
+        new SettingFiles(Data + New, mainFile: null).MarkStandby();
+        await File.WriteAllLinesAsync(StagedMark, wal is null ? [] : [Wal], cancellationToken);
+    }
+
     public void DeleteCopy()
     {
         Delete(StagedMark);

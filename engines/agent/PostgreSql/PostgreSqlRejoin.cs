@@ -96,7 +96,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             progress.FolderIsWhole();
             _kept.Forget();
             progress.Say("starting as a standby");
-            await _server.StartAsync(start, progress, cancellationToken);
+            await StartAsync(request, start, progress, cancellationToken);
             await WaitForStreamAsync(request, cancellationToken);
         }
         catch (Exception e) when (e is not OperationCanceledException && isNewSlot && !_server.IsRunning)
@@ -134,6 +134,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         progress.FolderIsHalfBuilt();
         await _backup.InstallAsync(StandbySettings.WithoutSecrets(connection), facts, progress, cancellationToken);
         _kept.Restore();
+        RestoredBackup.KeepRestoreCommand(programs.DataFolder, _server.Settings, progress);
     }
 
     private static async Task<(string? Slot, bool IsNew)> KeepSlotAsync(
@@ -201,6 +202,32 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         {
             await _backup.TakeAsync(StandbySettings.WithoutSecrets(connection), facts, progress, cancellationToken);
             _kept.Restore();
+        }
+    }
+
+    // A restored backup accepts connections only after it has replayed the WAL that was written during the backup.
+    private async Task StartAsync(
+        ActRequest request,
+        (string Program, IReadOnlyList<string> Arguments) command,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await _server.StartAsync(command, progress, cancellationToken);
+        }
+        catch (ActionFailedException) when (request.Rebuild is { FromBackup: true } && _server.IsRunning)
+        {
+            progress.Say("replaying archived WAL");
+            var started = time.GetTimestamp();
+            while (
+                Postmaster.Read(programs.DataFolder) is { Process.Alive: true, IsReady: false }
+                && time.GetElapsedTime(started) < options.Database.BuildTimeout
+            )
+            {
+                await Task.Delay(StreamPoll, time, cancellationToken);
+            }
         }
     }
 
@@ -296,6 +323,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
     {
         var start = time.GetTimestamp();
         var previous = "";
+        var replayed = "";
         while (time.GetElapsedTime(start) < StreamTimeout)
         {
             var receiver = await _server.SqlAsync(
@@ -317,6 +345,14 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             if (request.Action == Protocol.Action.Install && await AwaitsDelayAsync(cancellationToken))
             {
                 return;
+            }
+
+            // A restored backup connects only at the end of the archive.
+            if (request.Rebuild is { FromBackup: true } && receiver.Length == 0)
+            {
+                var position = await _server.SqlAsync("SELECT pg_last_wal_replay_lsn()", cancellationToken);
+                start = position == replayed ? start : time.GetTimestamp();
+                replayed = position;
             }
             previous = receiver;
             await Task.Delay(StreamPoll, time, cancellationToken);

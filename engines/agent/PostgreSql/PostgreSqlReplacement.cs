@@ -52,6 +52,13 @@ internal sealed class PostgreSqlReplacement(
             progress.Warn,
             cancellationToken
         );
+        if (request.Rebuild.FromBackup)
+        {
+            var restored = new RestoredBackup(new(options.Database, programs), programs.DataFolder, facts);
+            await _backup.RestoreAsync(restored, progress, cancellationToken);
+            return;
+        }
+
         var connection = StandbySettings.Connection(options, request, own, facts?.ConnInfo ?? "");
         await _backup.StageAsync(StandbySettings.WithoutSecrets(connection), facts, progress, cancellationToken);
     }

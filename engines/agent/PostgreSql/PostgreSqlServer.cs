@@ -156,6 +156,7 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
         var command = new Command(program, [.. _database.StartCommand.Skip(1)], _database.ActionTimeout)
         {
             Setting = "Database:StartCommand",
+            EndsChildren = false,
         };
         var result = await programs.RunAsync(command, cancellationToken);
         return result.TimedOut ? throw new ActionFailedException(program, result) : IsRunning;

@@ -22,6 +22,10 @@ internal sealed partial class SettingFiles(string dataFolder, string? mainFile)
         ["recovery_target_timeline"] = "latest",
     };
 
+    /// <summary>Whether recovery would end at a target.</summary>
+    public bool HasRecoveryTarget =>
+        Read().Any(setting => setting.Value.Length > 0 && NoTarget.GetValueOrDefault(setting.Key) is "");
+
     private string AutomaticPath => Path.Combine(dataFolder, Automatic);
 
     /// <summary>The last value of each setting that the files mention.</summary>

@@ -34,7 +34,8 @@ internal sealed record SourceFacts(
               < coalesce(substring(current_setting('synchronous_standby_names') FROM '([0-9]+) *[(]')::int, 1),
           'active_slots', ARRAY(SELECT slot_name FROM pg_replication_slots WHERE active),
           'awaited_slots', ARRAY(SELECT slot_name FROM pg_replication_slots
-            WHERE slot_type = 'physical' AND NOT active AND restart_lsn IS NOT NULL AND NOT starts_with(slot_name, 'ham4db_rejoin_')),
+            WHERE slot_type = 'physical' AND NOT active AND restart_lsn IS NOT NULL AND NOT starts_with(slot_name, 'ham4db_')
+              AND slot_name NOT IN (SELECT substr(slot_name, 13) FROM pg_replication_slots WHERE slot_name ~ '^ham4db_(kept|copy)_')),
           'tablespaces', (SELECT json_object_agg(oid, pg_tablespace_location(oid)) FROM pg_tablespace))
         """;
 

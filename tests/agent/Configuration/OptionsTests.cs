@@ -44,6 +44,9 @@ public sealed class OptionsTests
     [InlineData("Server:Addresses", "manager:3000", "must be like https://host:3000")]
     [InlineData("Server:Adresses", "http://x", "Server:Adresses")]
     [InlineData("Fencing:Enabled", "maybe", "true or false")]
+    [InlineData("Fencing:WatchdogDevice", "watchdog", "full path of a device")]
+    [InlineData("Restart:Enabled", "true", "not supported for openGauss")]
+    [InlineData("Database:RestoreCommand", "pgbackrest, restore", "needs {folder} in an argument")]
     [InlineData("Fencing:LeaseSeconds", "1", "Fencing:LeaseSeconds")]
     public void Each_error_names_the_key_and_what_is_allowed(string key, string value, string message) =>
         Assert.Contains(
@@ -88,6 +91,16 @@ public sealed class OptionsTests
             StringComparison.Ordinal
         );
     }
+
+    [Theory]
+    [InlineData("mariadb", "", false)]
+    [InlineData("mariadb", "/etc/ham4db/host", true)]
+    [InlineData("opengauss", "/etc/ham4db/host", false)]
+    public void Only_a_joined_host_restarts_its_server_by_default(string engine, string hostFolder, bool restarts) =>
+        Assert.Equal(
+            restarts,
+            Read(new() { ["Database:Engine"] = engine, ["HostFolder"] = hostFolder }).Restart.Enabled
+        );
 
     private static AgentOptions Read(Dictionary<string, string?> more) =>
         AgentOptionsReader.Read(

@@ -15,13 +15,16 @@ public sealed class AgentBeside : IDisposable
     private AgentBeside(string file, Process process) => (_file, _process) = (file, process);
 
     /// <summary>Starts one and returns before it answers.</summary>
-    public static async Task<AgentBeside> StartAsync(PostgreSqlFleet fleet, int node)
+    public static async Task<AgentBeside> StartAsync(PostgreSqlFleet fleet, int node, Action<JsonNode>? change = null)
     {
         var file = await NodeAgent.ConfigureAsync(
             fleet.Topology,
             fleet.Topology.Nodes[node],
             new Uri($"http://{fleet.Options.ListenAddress}")
         );
+        var settings = JsonNode.Parse(await File.ReadAllTextAsync(file))!;
+        change?.Invoke(settings);
+        await File.WriteAllTextAsync(file, settings.ToJsonString());
         return new AgentBeside(file, AgentExecutable.Start(file));
     }
 

@@ -1,0 +1,86 @@
+using System.Runtime.InteropServices;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Hosting;
+using Microsoft.Win32.SafeHandles;
+
+namespace Ham4Db.OpenGaussAgent.Fencing;
+
+/// <summary>A Linux watchdog device, which resets the host. It is armed only while a write lease is at stake.</summary>
+internal sealed partial class HardwareWatchdog(AgentOptions options, ILogger logger) : IWatchdog, IDisposable
+{
+    // WDIOC_SETTIMEOUT
+    private const uint SetTimeout = 0xC0045706;
+
+    private readonly HashSet<string> _problems = [];
+    private FileStream? _device;
+    private int _seconds;
+
+    // A previous agent may have died with the device armed.
+    private bool _mayBeArmed = true;
+
+    private string Device => options.Fencing.WatchdogDevice;
+
+    public void Feed(TimeSpan? deadline)
+    {
+        try
+        {
+            if (deadline is { } time)
+            {
+                Arm((int)Math.Ceiling(time.TotalSeconds));
+            }
+            else if (_mayBeArmed)
+            {
+                Disarm();
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Report(e.Message);
+        }
+    }
+
+    // This leaves an armed device running: only the guard knows whether the server is safe.
+    public void Dispose() => _device?.Dispose();
+
+    [LibraryImport("libc", EntryPoint = "ioctl")]
+    private static partial int Control(SafeFileHandle device, nuint request, ref int argument);
+
+    private FileStream Open() =>
+        _device ??= new(Device, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
+
+    private void Arm(int seconds)
+    {
+        var device = Open();
+        _mayBeArmed = true;
+        if (seconds != _seconds)
+        {
+            _seconds = seconds;
+            var granted = seconds;
+            var result = Control(device.SafeFileHandle, SetTimeout, ref granted);
+            if (result != 0 || granted > seconds)
+            {
+                Report($"it does not accept a timeout of {seconds} s.");
+            }
+        }
+        device.Write("1"u8);
+    }
+
+    // The kernel stops the device only if it is closed after this character.
+    private void Disarm()
+    {
+        using var device = Open();
+        _device = null;
+        _seconds = 0;
+        device.Write("V"u8);
+        _mayBeArmed = false;
+    }
+
+    private void Report(string problem)
+    {
+        var isNew = _problems.Add(problem);
+        if (isNew)
+        {
+            Log.WatchdogFailed(logger, Device, problem);
+        }
+    }
+}

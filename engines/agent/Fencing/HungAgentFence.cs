@@ -1,0 +1,37 @@
+using Ham4Db.OpenGaussAgent.Actions;
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.OpenGaussAgent.Instances;
+
+namespace Ham4Db.OpenGaussAgent.Fencing;
+
+/// <summary>Suspends the primary after systemd has killed an agent that hung. The next agent resumes it once it holds the lease.</summary>
+/// <remarks>That agent would otherwise wait a whole lease for its first renewal, and a successor could be promoted meanwhile.</remarks>
+internal static class HungAgentFence
+{
+    /// <summary>The unit's ExecStopPost.</summary>
+    /// <returns>The exit code.</returns>
+    public static int Run(AgentOptions options)
+    {
+        try
+        {
+            var store = new StateStore(options.StateFolder);
+            var lease = store.LoadLease();
+            var server = Postmaster.Read(options.Database).Process;
+            if (options.Fencing.UsesLease && lease.Witnesses.Count > 0 && server.Alive && server.Pid == lease.WriterPid)
+            {
+                ProcessTable.Suspend(server.Pid);
+                Console.Error.WriteLine(
+                    "The agent hung, so the primary is suspended until its write lease is renewed."
+                );
+                store.SaveLease(lease with { IsSuspended = true });
+            }
+            return 0;
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException)
+        {
+            Console.Error.WriteLine($"The write lease cannot be read or stored: {e.Message}");
+            return 1;
+        }
+    }
+}

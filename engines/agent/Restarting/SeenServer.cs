@@ -1,0 +1,25 @@
+using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.OpenGaussAgent.Instances;
+
+namespace Ham4Db.OpenGaussAgent.Restarting;
+
+/// <summary>What has to be read of a server process while it runs, to judge its end later.</summary>
+/// <param name="Identity">From <see cref="ServerProcess.Identify"/>.</param>
+/// <param name="Postmaster">The process and its socket.</param>
+/// <param name="Arguments">Its command line.</param>
+/// <param name="Unit">The systemd service that it runs in; empty for none.</param>
+internal sealed record SeenServer(string Identity, Postmaster Postmaster, IReadOnlyList<string> Arguments, string Unit)
+{
+    /// <summary>Null if the process is just ending, because it then shows neither its arguments nor its unit.</summary>
+    public static SeenServer? Read(string identity, Postmaster postmaster)
+    {
+        var pid = postmaster.Process.Pid;
+        var unit = ProcessTable.UnitOf($"{pid}");
+        var arguments = ProcessTable.ArgumentsOf(pid);
+
+        // The agent's own unit says nothing about a server that the agent has started.
+        return arguments.Length == 0
+            ? null
+            : new(identity, postmaster, arguments, unit == ProcessTable.UnitOf("self") ? "" : unit);
+    }
+}
