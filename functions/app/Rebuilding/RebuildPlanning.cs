@@ -146,7 +146,7 @@ public sealed class RebuildPlanning(
         }
     }
 
-    private static IEnumerable<string> WhyNotCopy(InstanceKey key, Instance host, InstanceSnapshot donor, long bytes)
+    private static IEnumerable<string> WhyNotCopy(InstanceKey key, Instance host, bool usesClone, long bytes)
     {
         if (key.Engine == DatabaseEngine.MySql && host.LoginProblem.Length > 0)
         {
@@ -157,7 +157,7 @@ public sealed class RebuildPlanning(
         {
             yield return $"{key} holds data and may accept writes. {(key.Engine == DatabaseEngine.MySql ? "Set read_only" : "Stop it")} first.";
         }
-        if (UsesClone(donor) && !host.Answers)
+        if (usesClone && !host.Answers)
         {
             yield return $"The clone plugin needs {key} to be running, and its agent to be able to log in.";
         }
@@ -179,14 +179,19 @@ public sealed class RebuildPlanning(
             : "pg_basebackup";
         return key.Engine == DatabaseEngine.OpenGauss
             ? [.. export, $"Overwrite the data of {key} with gs_ctl build.", AttachStep(key)]
-            :
-            [
-                $"Copy {donor.Key} with {tool}, next to the data of {key}.",
-                .. export,
-                $"Restart {key} on the copy.",
-                AttachStep(key),
-                isMember ? "Delete the old data if the export is complete." : "Keep any old data.",
-            ];
+            : [$"Copy {donor.Key} with {tool}, next to the data of {key}.", .. StepsAfterCopy(key, isMember)];
+    }
+
+    private static string[] StepsAfterCopy(InstanceKey key, bool isMember)
+    {
+        string[] export = isMember ? [ExportStep(key)] : [];
+        return
+        [
+            .. export,
+            $"Restart {key} on the copy.",
+            AttachStep(key),
+            isMember ? "Delete the old data if the export is complete." : "Keep any old data.",
+        ];
     }
 
     private static string ExportStep(InstanceKey key) => $"Save the transactions that only {key} has.";
@@ -208,8 +213,9 @@ public sealed class RebuildPlanning(
                 ? new(key) { Refusals = [NoAgent(key)], Commands = [ManualRebuild.SaveLogs(primary)] }
                 : new(key) { Steps = [ExportStep(key)] };
         }
-        var plan = request.Copies()
-            ? await PlanCopyAsync(topology, request, server, cancellationToken)
+        var plan =
+            request.FromBackup ? await PlanRestoreAsync(topology, key, server, cancellationToken)
+            : request.Copies() ? await PlanCopyAsync(topology, request, server, cancellationToken)
             : new(key)
             {
                 Steps = [AttachStep(key)],
@@ -229,6 +235,61 @@ public sealed class RebuildPlanning(
 
     private static string NoAgent(InstanceKey key) =>
         $"{key} has no agent that supports rebuilds. See 'ham4db agents'.";
+
+    private async Task<RebuildPlan> PlanRestoreAsync(
+        ClusterTopology topology,
+        InstanceKey key,
+        InstanceSnapshot? server,
+        CancellationToken cancellationToken
+    )
+    {
+        // An older agent would ignore the request, and copy the primary.
+        if (await agents.InspectAsync(key, cancellationToken) is not { Data.CanRestore: true } host)
+        {
+            return new(key)
+            {
+                Refusals =
+                [
+                    $"{key} has no agent that can restore a backup. Set Database:RestoreCommand for its agent.",
+                ],
+            };
+        }
+        if (await ownership.FindProblemAsync(key, cancellationToken) is { } problem)
+        {
+            return new(key) { Refusals = [problem] };
+        }
+
+        var primary = topology.Primary!.Snapshot;
+        var bytes = await MeasureAsync(primary.Key, cancellationToken);
+        return new(key)
+        {
+            NeedsConfirmation = host.Data.HoldsData,
+            Steps =
+            [
+                $"Restore a backup with the agent's command, next to the data of {key}.",
+                .. StepsAfterCopy(key, topology.Members.ContainsKey(key)),
+            ],
+            Refusals =
+            [
+                .. WhyNotCopy(key, host, usesClone: false, bytes),
+                .. await CheckSettingsAsync(topology, key, host, cancellationToken),
+                .. RebuildRules.WhyEventsWouldRun(server, primary),
+            ],
+        };
+    }
+
+    // A restore needs no agent on the primary, so the size may stay unknown.
+    private async Task<long> MeasureAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await agents.InspectAsync(key, cancellationToken))?.Data.Bytes ?? 0;
+        }
+        catch (InstanceUnreachableException)
+        {
+            return 0;
+        }
+    }
 
     private async Task<RebuildPlan> PlanCopyAsync(
         ClusterTopology topology,
@@ -287,7 +348,7 @@ public sealed class RebuildPlanning(
                     ],
                     Refusals =
                     [
-                        .. WhyNotCopy(key, host, donor, bytes),
+                        .. WhyNotCopy(key, host, UsesClone(donor), bytes),
                         .. misfits,
                         .. RebuildRules.WhyEventsWouldRun(server, donor),
                     ],

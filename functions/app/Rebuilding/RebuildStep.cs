@@ -101,7 +101,7 @@ public sealed class RebuildStep(
             Role = Role.Standby,
             SourceHost = source.Host,
             SourcePort = source.Port,
-            Rebuild = new() { Confirmed = rebuild.Request.IsConfirmed },
+            Rebuild = new() { Confirmed = rebuild.Request.IsConfirmed, FromBackup = rebuild.Request.FromBackup },
         };
 
     private static RebuildRecord Follow(RebuildRecord rebuild, Operation operation, RebuildPhase next)
@@ -134,7 +134,7 @@ public sealed class RebuildStep(
     {
         var key = rebuild.Request.Instance;
         var topology = await reader.ReadAsync(clusterId, cancellationToken);
-        if (topology.Members.GetValueOrDefault(rebuild.Request.Donor!.Value)?.Snapshot is not { } donor)
+        if (topology.Members.GetValueOrDefault(rebuild.Request.Donor ?? rebuild.Primary)?.Snapshot is not { } donor)
         {
             return rebuild.Finish("The donor has left the cluster.");
         }
@@ -146,8 +146,10 @@ public sealed class RebuildStep(
             request.Rebuild.Member = (await ownership.IdentifyAsync(key, cancellationToken)).ToIdentity();
             try
             {
-                request.Rebuild.ExpectedBytes = await planning.MeasureDonorAsync(donor, cancellationToken);
-                if (donor.Flavor == ServerFlavor.MariaDb)
+                request.Rebuild.ExpectedBytes = rebuild.Request.FromBackup
+                    ? 0
+                    : await planning.MeasureDonorAsync(donor, cancellationToken);
+                if (donor.Flavor == ServerFlavor.MariaDb && !rebuild.Request.FromBackup)
                 {
                     request.Rebuild.MergeFrom(await agents.OfferBackupAsync(donor.Key, cancellationToken));
                 }

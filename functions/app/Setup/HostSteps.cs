@@ -91,7 +91,7 @@ internal sealed class HostSteps(
 
         var (plan, record) = await planning.PlanAsync(
             topology.ClusterId,
-            new(key, RebuildMode.Add, IsConfirmed: true),
+            new(key, RebuildMode.Add, IsConfirmed: true, FromBackup: attempt.Cluster.Run.FromBackup),
             attempt.Cancellation
         );
         if (plan.Refusals.Count > 0)

@@ -25,6 +25,8 @@ internal sealed class SetupPlan(string name, SetupAction action, IReadOnlyList<s
 
     public bool IsConfirmed { get; init; }
 
+    public bool FromBackup { get; private set; }
+
     public List<SetupTask> Steps { get; } = [];
 
     public List<string> Notes { get; } = [];
@@ -33,6 +35,15 @@ internal sealed class SetupPlan(string name, SetupAction action, IReadOnlyList<s
 
     public void Add(SetupTaskKind kind, string description, string host = "") =>
         Steps.Add(new(kind, host, description));
+
+    public void RestoreInsteadOfCopying()
+    {
+        FromBackup = true;
+        foreach (var (index, step) in Steps.Index().Where(entry => entry.Item.Kind == SetupTaskKind.Copy).ToList())
+        {
+            Steps[index] = step with { Description = $"Restore a backup on {step.Host}, and let it replicate." };
+        }
+    }
 
     public void UpdateAgents(IEnumerable<string> hosts)
     {
@@ -51,6 +62,7 @@ internal sealed class SetupPlan(string name, SetupAction action, IReadOnlyList<s
             Actor = actor,
             Degrades = Degrades,
             IsConfirmed = IsConfirmed,
+            FromBackup = FromBackup,
             Steps = Steps,
             Notes = Notes,
             StepStartedAt = now,

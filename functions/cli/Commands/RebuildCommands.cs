@@ -48,6 +48,10 @@ internal static class RebuildCommands
             Description = "The server to copy. Default: a healthy replica, or else the primary.",
             HelpName = "host[:port]",
         };
+        var fromBackup = new Option<bool>("--from-backup")
+        {
+            Description = "Restore a backup with the agent's Database:RestoreCommand instead of copying a server.",
+        };
         var other = new Option<bool>($"--{variant.Mode}") { Description = variant.Description };
         var confirm = new Option<bool>("--confirm") { Description = "Replace the data that the server holds." };
         var dryRun = new Option<bool>("--dry-run") { Description = "Show the plan and change nothing." };
@@ -56,7 +60,7 @@ internal static class RebuildCommands
             mode,
             description,
             environment,
-            [instance, cluster, donor, other, confirm, dryRun, noWait],
+            [instance, cluster, donor, fromBackup, other, confirm, dryRun, noWait],
             async (run, cancellationToken) =>
             {
                 var address = run.Parsed.GetRequiredValue(instance);
@@ -79,6 +83,7 @@ internal static class RebuildCommands
                     var follower = new SetupFollower(run, setup, SetupAction.Add, [host])
                     {
                         IsConfirmed = run.Parsed.GetValue(confirm),
+                        FromBackup = run.Parsed.GetValue(fromBackup),
                     };
                     await follower.RunAsync(
                         run.Parsed.GetValue(dryRun),
@@ -95,6 +100,10 @@ internal static class RebuildCommands
                     ["donor"] = run.Parsed.GetValue(donor),
                     ["confirm"] = run.Parsed.GetValue(confirm),
                 };
+                if (run.Parsed.GetValue(fromBackup))
+                {
+                    body["fromBackup"] = true;
+                }
                 var rebuild = new RebuildRun(run, PathOf(name), body.ToJsonString());
                 await rebuild.PlanAsync(run.Parsed.GetValue(dryRun), cancellationToken);
                 if (!run.Parsed.GetValue(dryRun))

@@ -21,6 +21,9 @@ public sealed record SetupRun : StoredRecord
     /// <summary>The data of the hosts that are added may be replaced.</summary>
     public bool IsConfirmed { get; init; }
 
+    /// <summary>The hosts that are added restore a backup instead of copying a server.</summary>
+    public bool FromBackup { get; init; }
+
     /// <summary>Its state.</summary>
     public SetupState State { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Functions.Api.V2.Contracts;
@@ -17,8 +18,17 @@ internal sealed class SetupFollower(
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(500);
 
+    // An older manager rejects a property that it does not know.
+    private static readonly JsonSerializerOptions WithoutNulls = new()
+    {
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    };
+
     /// <summary>The data of the hosts that are added may be replaced.</summary>
     public bool IsConfirmed { get; init; }
+
+    /// <summary>The hosts that are added restore a backup.</summary>
+    public bool FromBackup { get; init; }
 
     public static string PathOf(string name) => ApiClient.Path("v2", "setups", name);
 
@@ -32,7 +42,9 @@ internal sealed class SetupFollower(
                 hosts,
                 whenTooFew,
                 confirm = IsConfirmed,
-            }
+                fromBackup = FromBackup ? true : (bool?)null,
+            },
+            WithoutNulls
         );
         var answer = await run.PostAsync(
             PathOf(name) + (isDryRun ? "?dryRun=true" : ""),

@@ -2145,6 +2145,8 @@ export interface components {
             donor: null | string;
             /** @description Whether existing data may be replaced. */
             confirm: null | boolean;
+            /** @description Whether the agent restores a backup instead of copying a server. */
+            fromBackup?: null | boolean;
         };
         /**
          * @description What is done with a server.
@@ -2225,6 +2227,8 @@ export interface components {
             donor?: unknown;
             /** @description Existing data may be replaced. */
             isConfirmed?: boolean;
+            /** @description The agent restores a backup instead of copying a server. */
+            fromBackup?: boolean;
         };
         /** @description A recovery that is asked for. */
         RecoverBody: {
@@ -2761,6 +2765,8 @@ export interface components {
             whenTooFew?: components["schemas"]["ShortfallPolicy"] | null;
             /** @description For add: the data that the hosts hold may be replaced. */
             confirm?: null | boolean;
+            /** @description For add: the agents restore a backup instead of copying a server. */
+            fromBackup?: null | boolean;
         };
         /**
          * @description The state of a change.

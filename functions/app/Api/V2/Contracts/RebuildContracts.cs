@@ -8,7 +8,14 @@ namespace Ham4Db.Functions.Api.V2.Contracts;
 /// <param name="Mode">What is done with it. The default is rebuild.</param>
 /// <param name="Donor">The server to copy. The default is a healthy replica, or else the primary.</param>
 /// <param name="Confirm">Whether existing data may be replaced.</param>
-internal sealed record RebuildBody(string? Instance, RebuildMode? Mode, string? Donor, bool? Confirm);
+/// <param name="FromBackup">Whether the agent restores a backup instead of copying a server.</param>
+internal sealed record RebuildBody(
+    string? Instance,
+    RebuildMode? Mode,
+    string? Donor,
+    bool? Confirm,
+    bool? FromBackup = null
+);
 
 /// <summary>The answer to a request for a rebuild.</summary>
 /// <param name="Plan">What is done, or why nothing can be.</param>

@@ -42,11 +42,13 @@ internal sealed record JoinTokenView(string Token, string Manager, DateTimeOffse
 /// <param name="Hosts">The joined hosts. The first host of a new cluster keeps its data.</param>
 /// <param name="WhenTooFew">For two servers: whether commits block or degrade while one is down.</param>
 /// <param name="Confirm">For add: the data that the hosts hold may be replaced.</param>
+/// <param name="FromBackup">For add: the agents restore a backup instead of copying a server.</param>
 internal sealed record SetupBody(
     SetupAction? Action = null,
     IReadOnlyList<string>? Hosts = null,
     ShortfallPolicy? WhenTooFew = null,
-    bool? Confirm = null
+    bool? Confirm = null,
+    bool? FromBackup = null
 );
 
 /// <summary>The plan or progress of a change of the setup.</summary>

@@ -164,7 +164,12 @@ internal sealed class RebuildEndpoints(
             throw OperationException.Refused("Adding a server needs the operator role on all clusters.");
         }
         InstanceKey? donor = body.Donor is null ? null : await ParseAsync(body.Donor, engine, cancellationToken);
-        return new(key, mode, donor, body.Confirm == true);
+        var request = new RebuildRequest(key, mode, donor, body.Confirm == true, body.FromBackup == true);
+        return request.FromBackup && (donor is not null || !request.Copies())
+            ? throw OperationException.Invalid(
+                "A restore from a backup takes no donor, and cannot be combined with attach or export."
+            )
+            : request;
     }
 
     // Part of a host name is not accepted here: db1 must never select db10.

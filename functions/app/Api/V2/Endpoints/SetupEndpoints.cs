@@ -84,6 +84,11 @@ internal sealed class SetupEndpoints(
             throw OperationException.Invalid($"Name each host once, and at most {MostHosts}.");
         }
 
+        if (body.FromBackup == true && action != SetupAction.Add)
+        {
+            throw OperationException.Invalid("fromBackup applies only to the action add.");
+        }
+
         var caller = context.Caller();
         if (
             (await enrollment.ReadSharedAsync(cancellationToken)).FindCluster(name)?.Run is
@@ -107,6 +112,10 @@ internal sealed class SetupEndpoints(
             body.Confirm == true,
             cancellationToken
         );
+        if (body.FromBackup == true)
+        {
+            plan.RestoreInsteadOfCopying();
+        }
         if (DryRun.IsAsked(context.Request))
         {
             var view = SetupView.Of(name, plan.ToRun("", caller.Actor, time.GetUtcNow()));
