@@ -49,4 +49,11 @@ internal static partial class Log
         "{Key}: subscribers may wait for standbys that are missing, as synchronized_standby_slots cannot be changed: {Reason}"
     )]
     public static partial void SubscribersWait(ILogger logger, InstanceKey key, string reason);
+
+    [LoggerMessage(
+        4121,
+        LogLevel.Warning,
+        "{Key}: its replication slots may not survive a change of the primary: {Reason}"
+    )]
+    public static partial void SlotsNotKept(ILogger logger, InstanceKey key, string reason);
 }

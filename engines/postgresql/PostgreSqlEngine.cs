@@ -44,6 +44,9 @@ public sealed class PostgreSqlEngine(
     public IAccessCheck Access => new PostgreSqlAccessCheck(_opener, options);
 
     /// <inheritdoc/>
+    public ISlotKeeper Slots => new SlotKeeper(_opener, options, key => Link(key).Memory, logger);
+
+    /// <inheritdoc/>
     public IStandbyRebuilder? SetBack
     {
         get

@@ -51,6 +51,9 @@ public interface IDatabaseEngine
     /// <summary>Tests accounts and privileges; null if the engine uses no database accounts.</summary>
     IAccessCheck? Access => null;
 
+    /// <summary>Keeps replication slots; null if the engine has none that Ham4Db manages.</summary>
+    ISlotKeeper? Slots => null;
+
     /// <summary>Whether a fence stops the server hard and keeps it from being a primary, rather than makes it read-only. It is down then until it has rejoined as a standby or is made writable again.</summary>
     bool FenceStops => false;
 

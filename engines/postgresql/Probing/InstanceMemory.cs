@@ -34,6 +34,12 @@ internal sealed class InstanceMemory
     /// <summary>Slots of its own that it may still have at sources that it has left.</summary>
     public SlotsLeft SlotsLeft { get; } = new();
 
+    /// <summary>Whether the <see cref="SlotKeeper"/> may have work on it.</summary>
+    public bool HasSlotsToKeep { get; set; }
+
+    /// <summary>The failure that the <see cref="SlotKeeper"/> last logged; empty for none.</summary>
+    public string SlotProblem { get; set; } = "";
+
     /// <summary>Takes over what a probe has found.</summary>
     public void See(ServerFacts facts, bool isStreaming, IReadOnlyList<SlotFacts> slots)
     {

@@ -4,6 +4,7 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.PostgreSql.Connections;
 using Ham4Db.Engines.PostgreSql.Sessions;
+using Ham4Db.Engines.PostgreSql.Slots;
 using Npgsql;
 
 namespace Ham4Db.Engines.PostgreSql.Probing;
@@ -49,13 +50,14 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
                 connection.AskAsync(sql, timeout, cancellationToken)
             );
             await RemoveSpentBypassAsync(facts, history, connection, timeout, cancellationToken);
-            var risks = new SettingRisks(
-                answers[4].ToDictionary(s => s[0]!, s => s[1]),
-                senders,
-                slots,
-                [.. answers[5].Select(w => w[0]!)],
-                commandLine
-            );
+            var settings = answers[4].ToDictionary(s => s[0]!, s => s[1]);
+            memory.HasSlotsToKeep =
+                settings["max_slot_wal_keep_size"] != "-1"
+                || slots.Exists(slot =>
+                    SlotNames.IsManaged(slot.Name)
+                    || (slot.IsPhysical && senders.Exists(sender => !sender.IsStandby && sender.Slot == slot.Name))
+                );
+            var risks = new SettingRisks(settings, senders, slots, [.. answers[5].Select(w => w[0]!)], commandLine);
             return new SnapshotBuilder(
                 options,
                 key,

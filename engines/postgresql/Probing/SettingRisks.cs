@@ -1,5 +1,6 @@
 using System.Globalization;
 using Ham4Db.Core.Model;
+using Ham4Db.Engines.PostgreSql.Slots;
 
 namespace Ham4Db.Engines.PostgreSql.Probing;
 
@@ -29,7 +30,12 @@ internal sealed class SettingRisks(
     {
         var waits = StandbyNames.Parse(settings.GetValueOrDefault("synchronous_standby_names") ?? "").Count > 0;
         var impostor = senders.FirstOrDefault(s => s is { IsStandby: false, IsStreaming: true, IsWaitedFor: true });
-        var withoutSlot = senders.FirstOrDefault(s => s is { IsStandby: true, Slot: "" });
+        var retainsForMembers = slots.Any(s => s.Name.StartsWith(SlotNames.Member, StringComparison.Ordinal));
+        var withoutSlot = senders.FirstOrDefault(s => s is { IsStandby: true, Slot: "" } && !retainsForMembers);
+        var copies = slots
+            .Where(s => s.Name.StartsWith(SlotNames.Copy, StringComparison.Ordinal))
+            .Select(s => $"'{s.Name[SlotNames.Copy.Length..]}'")
+            .ToList();
         var abandoned = slots
             .Where(s => s is { IsActive: false, KeepsMuch: true })
             .Select(s => $"'{s.Name}', which keeps {s.Kept} of WAL")
@@ -97,6 +103,12 @@ internal sealed class SettingRisks(
                 Is("max_slot_wal_keep_size", "-1") && abandoned.Count > 0,
                 $"No client uses the slot {string.Join(", nor ", abandoned)}: the retained WAL grows until the disk is full.",
                 "pg_drop_replication_slot"
+            ),
+            (
+                "max_slot_wal_keep_size",
+                Is("max_slot_wal_keep_size", "-1") && copies.Count > 0,
+                $"Without a limit, this standby retains no WAL for the slot {string.Join(", nor ", copies)}: after its promotion, a client that lags finds a gap.",
+                "a max_slot_wal_keep_size that fits the disk"
             ),
             (
                 "allow_alter_system",

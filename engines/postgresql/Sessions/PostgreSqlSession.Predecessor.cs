@@ -35,6 +35,17 @@ internal sealed partial class PostgreSqlSession
         await AdmitAsync(facts.StandbyName, cancellationToken);
         await AskAsync(RetentionSlot.Drop(standby.Key), cancellationToken);
 
+        // An older agent takes a tool's idle slot for that of an absent standby, and keeps it.
+        foreach (
+            var row in await AskAsync(
+                $"SELECT substr(slot_name, {SlotNames.Kept.Length + 1}) FROM pg_replication_slots WHERE slot_name ~ '^({SlotNames.Kept}|{SlotNames.Copy})'",
+                cancellationToken
+            )
+        )
+        {
+            await standby.AskAsync(SlotRules.DropLeftBehind(row[0]!), cancellationToken);
+        }
+
         // The agent keeps the server's settings, and this one would block every commit after a promotion by hand.
         await standby.Commits(cancellationToken).LiftAsync();
 

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Ham4Db.Core.Model;
 using Ham4Db.Engines.PostgreSql.Probing;
 
@@ -34,6 +32,5 @@ internal static class RetentionSlot
     /// <summary>Drops the slot if it exists.</summary>
     public static string Drop(InstanceKey predecessor) => $"{DropIdle} AND slot_name = '{Name(predecessor)}'";
 
-    private static string Name(InstanceKey key) =>
-        Prefix + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key.ToString())))[..12];
+    private static string Name(InstanceKey key) => Prefix + SlotNames.Digest(key);
 }

@@ -26,4 +26,7 @@ public sealed partial record Ham4DbOptions
     /// <summary>Password of <see cref="PostgreSQLReplicationUser"/>.</summary>
     [OptionRule(Secret = true)]
     public string PostgreSQLReplicationPassword { get; init; } = "";
+
+    /// <summary>Keeps the physical slots of backup tools across a change of the primary, and retains WAL for standbys without a slot.</summary>
+    public bool PostgreSQLKeepSlots { get; init; } = true;
 }

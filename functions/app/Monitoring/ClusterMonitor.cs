@@ -21,6 +21,7 @@ public sealed class ClusterMonitor(
     PeriodicAccessCheck access,
     DiskWatch disks,
     SetupWatch setups,
+    SlotUpkeep slots,
     IServiceScope scope,
     MembershipReconciler membership,
     TimeProvider time,
@@ -112,6 +113,7 @@ public sealed class ClusterMonitor(
         access.Begin(cluster.Topology, cancellationToken);
         disks.Begin(cluster.Topology, cancellationToken);
         setups.Begin(cluster.Topology, cancellationToken);
+        slots.Begin(cancellationToken);
         if (_reconciling.IsCompleted)
         {
             _reconciling = LogFailureAsync(() =>

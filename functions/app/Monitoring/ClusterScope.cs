@@ -44,6 +44,7 @@ public static class ClusterScope
             .AddScoped<PeriodicAccessCheck>()
             .AddScoped<DiskWatch>()
             .AddScoped<SetupWatch>()
+            .AddScoped<SlotUpkeep>()
             .AddSingleton<SetupInspection>()
             .AddSingleton<OwnParts>()
             .AddSingleton<AccessChecks>()
