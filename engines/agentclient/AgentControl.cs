@@ -102,6 +102,7 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
             ServesDataFolder = instance.Setup?.ServesDataFolder,
             StartsReadOnly = instance.Setup is { HasStartsReadOnly: true } setup ? setup.StartsReadOnly : null,
             CanDemote = instance.CanDemote,
+            PendingRestart = AgentFailures.Clean(string.Join(' ', instance.Setup?.PendingRestart ?? [])),
         };
     }
 

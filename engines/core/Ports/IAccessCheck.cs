@@ -34,4 +34,13 @@ public interface IAccessCheck
     /// <exception cref="InstanceUnreachableException">The server did not answer.</exception>
     Task<AccountAudit?> AuditAccountsAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
         Task.FromResult<AccountAudit?>(null);
+
+    /// <summary>The values of some settings, and those that wait for a restart; null if the server does not report them.</summary>
+    /// <exception cref="InstanceUnreachableException">The server did not answer.</exception>
+    Task<ServerSettings?> ReadSettingsAsync(
+        InstanceKey key,
+        IReadOnlyList<string> names,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<ServerSettings?>(null);
 }

@@ -26,4 +26,7 @@ public sealed record AgentFindings
 
     /// <summary>The agent can make a replaced PostgreSQL primary start as a standby.</summary>
     public bool CanDemote { get; init; }
+
+    /// <summary>The settings of a MySQL or MariaDB server that a restart would change, separated by spaces.</summary>
+    public string PendingRestart { get; init; } = "";
 }

@@ -77,6 +77,30 @@ internal sealed class MySqlAccessCheck(ConnectionOpener opener, MySqlEngineOptio
         return await PrivilegedAccounts.ReadAsync(connection, timeout, cancellationToken);
     }
 
+    // Only the agent can read the option files, so it finds what waits for a restart.
+    public async Task<ServerSettings?> ReadSettingsAsync(
+        InstanceKey key,
+        IReadOnlyList<string> names,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        using var connection = await opener.OpenAsync(key, timeout, cancellationToken);
+        var answer = await connection.QueryAsync(
+            $"SHOW GLOBAL VARIABLES WHERE Variable_name IN ({string.Join(", ", names.Select(SqlText.Quote))})",
+            timeout,
+            cancellationToken
+        );
+        if (answer is not { Error: null, Tables: [var rows] })
+        {
+            return null;
+        }
+        var values = Enumerable
+            .Range(0, rows.Count)
+            .ToDictionary(row => rows.At(row, 0)!, row => FailureClassifier.Clean(rows.At(row, 1) ?? ""));
+        return new(values, PendingRestart: []);
+    }
+
     // The manager's account gets the one connection beyond max_connections, so its login alone proves nothing.
     private static async Task EnsureNotFullAsync(
         InstanceKey key,

@@ -111,6 +111,40 @@ internal sealed class PostgreSqlAccessCheck(ConnectionOpener opener, PostgreSqlE
     }
 
     /// <inheritdoc/>
+    public async Task<ServerSettings?> ReadSettingsAsync(
+        InstanceKey key,
+        IReadOnlyList<string> names,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        // A value that this session or its role has set hides the server's.
+        var values = $"""
+            SELECT name, CASE WHEN unit = '8kB' THEN (setting::bigint * 8192)::text ELSE setting END FROM pg_settings
+            WHERE name IN ({string.Join(
+                ", ",
+                names.Select(SqlText.Literal)
+            )}) AND source NOT IN ('client', 'session', 'user', 'database user')
+            """;
+        using var connection = await opener.OpenAsync(key, timeout, cancellationToken);
+        try
+        {
+            var answers = await connection.AskAsync(
+                [values, "SELECT name FROM pg_settings WHERE pending_restart ORDER BY 1"],
+                timeout,
+                cancellationToken
+            );
+            return new(
+                answers[0].ToDictionary(row => row[0]!, row => FailureClassifier.Clean(row[1] ?? "")),
+                [.. answers[1].Select(row => FailureClassifier.Clean(row[0]!))]
+            );
+        }
+        catch (PostgresException)
+        {
+            return null;
+        }
+    }
+
     public Task LogInAsReplicaAsync(
         InstanceKey key,
         ReplicationCredentials credentials,

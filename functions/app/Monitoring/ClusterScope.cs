@@ -48,6 +48,7 @@ public static class ClusterScope
             .AddSingleton<SetupInspection>()
             .AddSingleton<OwnParts>()
             .AddSingleton<AccessChecks>()
+            .AddSingleton<SettingChecks>()
             .AddScoped<PseudoGtidInjector>()
             .AddScoped<StartThrottle>();
 

@@ -110,6 +110,47 @@ public sealed class HealthTests
         await standby.ExecuteAsync("CREATE TABLE orders (id int)", Cancelled);
     }
 
+    [Fact]
+    public async Task The_check_lists_what_a_failover_or_a_restart_would_change()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(
+            Servers,
+            o =>
+                o with
+                {
+                    PostgreSQLTopologyUser = DocumentedRights.User,
+                    PostgreSQLTopologyPassword = DocumentedRights.Password,
+                },
+            DocumentedRights.Statements
+        );
+        var before = await ReadSettingsAsync();
+        var standby = fleet.Topology.Nodes[1];
+        await standby.ExecuteAsync("ALTER SYSTEM SET max_connections = 150", Cancelled);
+        await standby.ReconfigureAsync("TimeZone", "Asia/Tokyo");
+        await fleet.Topology.Nodes[2].ReconfigureAsync("TimeZone", "Etc/UTC");
+        await fleet.Topology.Primary.ReconfigureAsync("TimeZone", "UTC");
+
+        Assert.Equal(
+            [
+                $"A failover to {fleet.Key(1)} would change TimeZone from 'UTC' to 'Asia/Tokyo'.",
+                $"{fleet.Key(1)} needs a restart to apply max_connections.",
+            ],
+            (await ReadSettingsAsync()).Except(before)
+        );
+
+        // A higher limit does no harm.
+        await standby.ExecuteAsync("ALTER SYSTEM SET TimeZone = 'UTC'", Cancelled);
+        await standby.ExecuteAsync("ALTER SYSTEM SET max_replication_slots = 4", Cancelled);
+        await standby.RestartAsync(Cancelled);
+        Assert.Equal(
+            [$"A failover to {fleet.Key(1)} would change max_replication_slots from '10' to '4'."],
+            (await ReadSettingsAsync()).Except(before)
+        );
+
+        async Task<List<string>> ReadSettingsAsync() =>
+            (await LinesAsync(fleet, "settings")).ConvertAll(line => $"{line.GetProperty("description")}");
+    }
+
     private static string? StatusOf(JsonElement line) => line.GetProperty("status").GetString();
 
     private static async Task<string?> StateAsync(PostgreSqlFleet fleet) =>

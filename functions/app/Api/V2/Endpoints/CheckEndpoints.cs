@@ -24,6 +24,7 @@ internal sealed class CheckEndpoints(
     FleetStore store,
     TopologyReader topologies,
     AccessChecks access,
+    SettingChecks settings,
     AgentChecks agents,
     OwnParts parts,
     SetupInspection inspection,
@@ -76,6 +77,7 @@ internal sealed class CheckEndpoints(
         }
 
         var setups = await inspection.InspectAsync(topology, cancellationToken);
+        lines.AddRange(await settings.CheckAsync(topology, setups, cancellationToken));
         var protection = StoredProtection.Of(view, global, topology, setups);
         return TypedResults.Json(
             new CheckView(record.ClusterId, view.Record.Alias, lines.Max(line => line.Status), lines, protection),
