@@ -1,5 +1,6 @@
 using System.Globalization;
 using Ham4Db.Core.Ports;
+using Ham4Db.Engines.PostgreSql.Slots;
 using Npgsql;
 
 namespace Ham4Db.Engines.PostgreSql.Sessions;
@@ -119,6 +120,12 @@ internal sealed partial class PostgreSqlSession
             {
                 MayStillHappen = true,
             };
+        }
+
+        // A tool reconnects within seconds, and applications must not wait for its slot.
+        if (memory.HasSlotsToKeep)
+        {
+            _ = new SlotKeeper(opener, options, _ => memory, cleaner.Logger).TakeOverAsync(key);
         }
         foreach (var slot in _left)
         {

@@ -56,6 +56,19 @@ internal sealed class SlotKeeper(
         }
     }
 
+    /// <summary>Turns the copies on a server that has just been promoted into slots. The next pass does it if this fails.</summary>
+    public async Task TakeOverAsync(InstanceKey promoted)
+    {
+        var connections = new ConcurrentDictionary<InstanceKey, ServerConnection>();
+        var server = await ReadAsync(promoted, connections, CancellationToken.None);
+        using var connection = connections.GetValueOrDefault(promoted);
+        if (server is { IsStandby: false })
+        {
+            var rules = new SlotRules(server, standbys: [], members: []);
+            await ApplyAsync(connection!, [.. rules.TakeOver()], CancellationToken.None);
+        }
+    }
+
     private async Task<SlotHolder?> ReadAsync(
         InstanceKey key,
         ConcurrentDictionary<InstanceKey, ServerConnection> connections,

@@ -40,10 +40,7 @@ internal sealed class SlotRules(
             .Concat(WantedForMembers(server))
             .ToList();
         var unwanted = server.Slots.Keys.Where(SlotNames.IsManaged).Except(wanted.Select(slot => slot.Name)).ToList();
-        var handOver = server.IsStandby ? GiveUp(server) : TakeOver();
-
-        // A marker has to exist before its copy goes, and may take the room of that copy.
-        var statements = handOver.ToList();
+        var statements = (server.IsStandby ? GiveUp(server) : TakeOver()).ToList();
         var room = server.FreeSlots - members.Count;
         foreach (var slot in wanted)
         {
@@ -53,7 +50,7 @@ internal sealed class SlotRules(
                 && slot.Name.StartsWith(SlotNames.Kept, StringComparison.Ordinal)
                 && unwanted.Contains(SlotNames.Copy + slot.Name[SlotNames.Kept.Length..]);
 
-            // Each member may need a slot here during a change of the primary.
+            // Each member may need a slot here during a change of the primary. A marker takes the room of its copy.
             if (!isNew || replacesCopy || room-- > 0)
             {
                 statements.AddRange(Converge(server, slot));
@@ -62,6 +59,16 @@ internal sealed class SlotRules(
         statements.AddRange(unwanted.Select(name => Drop(name, server.IsStandby)));
         return statements;
     }
+
+    /// <summary>The statements that give a promoted standby the slots that it has copies of.</summary>
+    public IEnumerable<string> TakeOver() =>
+        _named
+            .Where(name => !primary.Slots.ContainsKey(name))
+            .Select(name =>
+                primary.Slots[SlotNames.Copy + name] is { From: > 0, IsLost: false }
+                    ? $"SELECT pg_copy_physical_replication_slot(slot_name, {SqlText.Literal(name)})::text {Idle(SlotNames.Copy + name, isStandby: false)}"
+                    : Create(name, retains: true, isStandby: false)
+            );
 
     private static IEnumerable<string> GiveUp(SlotHolder standby) =>
         standby.NamesAfter(SlotNames.Kept).Where(standby.Slots.ContainsKey).Select(DropLeftBehind);
@@ -103,15 +110,6 @@ internal sealed class SlotRules(
             $"least('{WalSet.Position(position)}'::pg_lsn, {(isStandby ? "pg_last_wal_replay_lsn()" : "pg_current_wal_flush_lsn()")})";
         return $"SELECT pg_replication_slot_advance(slot_name, {target})::text {Idle(name, isStandby)} AND restart_lsn < {target}";
     }
-
-    private IEnumerable<string> TakeOver() =>
-        _named
-            .Where(name => !primary.Slots.ContainsKey(name))
-            .Select(name =>
-                primary.Slots[SlotNames.Copy + name] is { From: > 0, IsLost: false }
-                    ? $"SELECT pg_copy_physical_replication_slot(slot_name, {SqlText.Literal(name)})::text {Idle(SlotNames.Copy + name, isStandby: false)}"
-                    : Create(name, retains: true, isStandby: false)
-            );
 
     private IEnumerable<Wanted> WantedMarks() => _named.Select(name => new Wanted(SlotNames.Kept + name, From: null));
 

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Ham4Db.OpenGaussAgent.Configuration;
 using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Protocol;
 using Ham4Db.OpenGaussAgent.Restarting;
 using Ham4Db.OpenGaussAgent.Tests.Support;
 using Ham4Db.Topologies;

@@ -9,7 +9,7 @@ public sealed class CrashRestartTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [LongFact]
     public async Task A_crashed_primary_that_cannot_be_replaced_is_restarted_and_gets_its_writes_from_the_manager()
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(new() { Layout = new([-1, 0]) }, options =>

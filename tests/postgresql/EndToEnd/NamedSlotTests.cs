@@ -69,7 +69,14 @@ public sealed class NamedSlotTests
             Cancelled
         );
         primary.Kill();
-        await next.ExecuteAsync("SELECT pg_promote()", Cancelled);
+        await lab.ProbeAsync(1);
+        await using (var session = await lab.OpenAsync(1))
+        {
+            await session.StopReplicationAsync(Cancelled);
+            await session.ResetReplicationAsync(Cancelled);
+            await session.SetReadOnlyAsync(readOnly: false, Cancelled);
+        }
+        await next.WaitUntilAsync("EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = 'barman')");
         await KeepAsync(lab, primary: 1, 1);
         await next.ExecuteAsync("CHECKPOINT", Cancelled);
 
