@@ -1,3 +1,4 @@
+using Ham4Db.OpenGaussAgent.Actions;
 using Ham4Db.OpenGaussAgent.Instances;
 using Ham4Db.OpenGaussAgent.Protocol;
 
@@ -9,6 +10,18 @@ namespace Ham4Db.OpenGaussAgent.Fencing;
 /// </summary>
 internal static class SiteReturn
 {
+    /// <summary>Applies the rule before the server and the agent start.</summary>
+    public static void GuardAtBoot(IServiceProvider services)
+    {
+        var store = services.GetRequiredService<StateStore>();
+        var server = services.GetRequiredService<ServerProcess>().Read().Process;
+        var lease = store.LoadLease();
+        if (Guard(lease, server, services.GetRequiredService<IDatabase>()) is var guarded && guarded != lease)
+        {
+            store.SaveLease(guarded);
+        }
+    }
+
     /// <summary>Applies the rule when the host or the agent starts.</summary>
     /// <returns>The lease from now on.</returns>
     public static StoredLease Guard(StoredLease lease, DatabaseProcess server, IDatabase database)

@@ -10,6 +10,7 @@ namespace Ham4Db.OpenGaussAgent.Joining;
 internal sealed class AgentInstallation(LocalServer server, string name, string user, string group)
 {
     private const string Units = "/etc/systemd/system";
+    private const string BootUnit = "ham4db-agent-boot.service";
     private const int HeartbeatSeconds = 5;
 
     private static readonly string[] OpenGaussVariables =
@@ -104,6 +105,12 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             await SystemSetup.StartAsync($"{RootHelper.Unit}.socket", restarts: false);
         }
 
+        if (hasHelper && !server.IsMySql)
+        {
+            isChanged |= await SystemSetup.WriteAsync($"{Units}/{BootUnit}", BootService(), SystemSetup.ForAll);
+            await SystemSetup.StartAsync(BootUnit, restarts: false);
+        }
+
         if (server.Product == "mariadb")
         {
             await DeadConnectionLimit.LowerAsync();
@@ -188,6 +195,29 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
 
         return $"# Written by 'ham4db-agent join'.\n[Service]\nUser={user}\nGroup={group}\n{string.Concat(variables)}";
     }
+
+    private string BootService() =>
+        $"""
+            # Written by 'ham4db-agent join'.
+            [Unit]
+            Description=Ham4Db agent's guard for a primary whose site may have been replaced
+            Before={server.Unit} ham4db-agent.service
+            RequiresMountsFor="{server.DataFolder}"
+
+            [Service]
+            Type=oneshot
+            RemainAfterExit=yes
+            TimeoutStartSec=30
+            User={user}
+            Group={group}
+            StateDirectory=ham4db-agent
+            StateDirectoryMode=0700
+            ExecStart=-{Program} --at-boot --config {AgentOptionsReader.DefaultFile}
+
+            [Install]
+            WantedBy=multi-user.target
+
+            """;
 
     private string HelperSocket() =>
         $"""

@@ -44,9 +44,11 @@ public static class ClusterScope
             .AddScoped<PeriodicAccessCheck>()
             .AddScoped<DiskWatch>()
             .AddScoped<SetupWatch>()
+            .AddScoped<SlotUpkeep>()
             .AddSingleton<SetupInspection>()
             .AddSingleton<OwnParts>()
             .AddSingleton<AccessChecks>()
+            .AddSingleton<SettingChecks>()
             .AddScoped<PseudoGtidInjector>()
             .AddScoped<StartThrottle>();
 

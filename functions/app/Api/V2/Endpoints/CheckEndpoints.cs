@@ -25,6 +25,7 @@ internal sealed class CheckEndpoints(
     FleetStore store,
     TopologyReader topologies,
     AccessChecks access,
+    SettingChecks settings,
     AgentChecks agents,
     OwnParts parts,
     SetupInspection inspection,
@@ -77,6 +78,7 @@ internal sealed class CheckEndpoints(
         }
 
         var setups = await inspection.InspectAsync(topology, cancellationToken);
+        lines.AddRange(await settings.CheckAsync(topology, setups, cancellationToken));
         var protection = StoredProtection.Of(view, global, topology, setups);
         lines.AddRange(
             LastDrill.Check(
