@@ -1,10 +1,10 @@
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Joining;
-using Ham4Db.OpenGaussAgent.PostgreSql;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Hosting;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Joining;
+using Ham4Db.Agent.PostgreSql;
+using Ham4Db.Agent.Protocol;
 
 if (await HostCommands.TryRunAsync(args) is { } exitCode)
 {

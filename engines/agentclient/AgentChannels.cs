@@ -5,9 +5,9 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Agents;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Core.Determinism;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Agents;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using Grpc.Core;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Ham4Db.Agent.Protocol.Action;
 
 namespace Ham4Db.Agents;
 

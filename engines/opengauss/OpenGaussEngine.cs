@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.OpenGauss.Probing;
 using Ham4Db.Engines.OpenGauss.Sessions;
 using Ham4Db.Engines.OpenGauss.SetBack;
-using Ham4Db.OpenGaussAgent.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ham4Db.Engines.OpenGauss;
@@ -42,7 +42,7 @@ public sealed class OpenGaussEngine : IDatabaseEngine
         (_client, _options, _time, _logger) = (client, options, timeProvider, logger);
         _look = new InstanceLook(client, directory, options, timeProvider, logger);
         SetBack = new OpenGaussSetBack(client, directory, _look, options, timeProvider, logger);
-        Control = new AgentControl(OpenGaussAgent.Protocol.Engine.Opengauss, client, directory);
+        Control = new AgentControl(Agent.Protocol.Engine.Opengauss, client, directory);
     }
 
     /// <inheritdoc/>
@@ -174,7 +174,7 @@ public sealed class OpenGaussEngine : IDatabaseEngine
             {
                 OperationId = $"fence:{_client.NewId()}",
                 Epoch = _look.Memory(key).Epoch,
-                Action = OpenGaussAgent.Protocol.Action.Fence,
+                Action = Agent.Protocol.Action.Fence,
                 Reason = "another instance is, or is becoming, the primary",
             };
             await _client.ActAsync(_look.AgentOf(key), request, timeout, null, CancellationToken.None);

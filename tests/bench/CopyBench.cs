@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Ports;
-using Ham4Db.OpenGaussAgent.Protocol;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 
@@ -133,7 +133,7 @@ internal static class CopyBench
             {
                 OperationId = $"copy-{round}",
                 Order = $"{round}",
-                Action = OpenGaussAgent.Protocol.Action.Copy,
+                Action = Agent.Protocol.Action.Copy,
                 SourceHost = agent.Host,
                 SourcePort = donorPort,
                 Rebuild = new()
@@ -165,7 +165,7 @@ internal static class CopyBench
             );
             await client.ActAsync(
                 agent,
-                new(request) { OperationId = $"discard-{round}", Action = OpenGaussAgent.Protocol.Action.Discard },
+                new(request) { OperationId = $"discard-{round}", Action = Agent.Protocol.Action.Discard },
                 Limit,
                 progress: null,
                 CancellationToken.None

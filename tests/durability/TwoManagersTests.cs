@@ -207,7 +207,7 @@ public sealed class TwoManagersTests
         var primary = rig.Topology.Primary;
         await using var operatorSession = await primary.OpenAsync(Cancelled);
         await using var command = operatorSession.CreateCommand();
-        command.CommandText = $"SELECT GET_LOCK('{new FencingToken(rig.ClusterId, "", 0).LockName}', 0)";
+        command.CommandText = $"SELECT GET_LOCK('{new EpochTicket(rig.ClusterId, "", 0).LockName}', 0)";
         Assert.Equal(1, Convert.ToInt32(await command.ExecuteScalarAsync(Cancelled)));
 
         rig.Manager.Recover(await rig.TakeoverAsync());
@@ -226,7 +226,7 @@ public sealed class TwoManagersTests
         await using var another = elsewhere.CreateCommand();
         another.CommandText = command.CommandText;
         Assert.Equal(1, Convert.ToInt32(await another.ExecuteScalarAsync(Cancelled)));
-        command.CommandText = $"SELECT RELEASE_LOCK('{new FencingToken(rig.ClusterId, "", 0).LockName}')";
+        command.CommandText = $"SELECT RELEASE_LOCK('{new EpochTicket(rig.ClusterId, "", 0).LockName}')";
         await command.ExecuteScalarAsync(Cancelled);
         rig.Manager.Recover(await rig.TakeoverAsync());
         await rig.UntilAsync("it has answered", () => Task.FromResult(rig.Manager.Outcome is not null));

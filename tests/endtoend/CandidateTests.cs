@@ -94,7 +94,7 @@ public sealed class CandidateTests
         );
         await using var report = await HoldUpAsync(fleet, server: 1);
 
-        var outcome = await fleet.TakeOverAsync(designated: 1);
+        var outcome = await fleet.SwitchOverAsync(designated: 1);
 
         Assert.True(outcome.IsSuccessful, string.Join('\n', outcome.Errors));
         await fleet.WaitUntilWellAsync(primary: 1);

@@ -125,7 +125,7 @@ public sealed class ChannelTests
             desired.Members.Count(member => member.Options?.ApplierUser == "applier") == 2
         );
 
-        var outcome = await fleet.TakeOverAsync(designated: 1);
+        var outcome = await fleet.SwitchOverAsync(designated: 1);
 
         Assert.Empty(outcome.Errors);
         Assert.Equal("applier 1 1 zstd 1.5", await fleet.Server(0).QueryAsync<string>(Options, Cancelled));

@@ -78,7 +78,7 @@ public sealed class ConstraintTests
 
     private static async Task AssertTakeoversAreRefusedAsync(Fleet fleet)
     {
-        var region = await fleet.TakeOverAsync(3);
+        var region = await fleet.SwitchOverAsync(3);
         Assert.Contains(
             nameof(fleet.Options.PreventCrossRegionMasterFailover),
             Assert.Single(region.Errors),

@@ -86,7 +86,7 @@ public sealed class DesiredStateTests
         );
 
         await fleet.Topology.Primary.ExecuteAsync("SET GLOBAL rpl_semi_sync_master_enabled = OFF", Cancelled);
-        var outcome = await fleet.TakeOverAsync(1);
+        var outcome = await fleet.SwitchOverAsync(1);
 
         Assert.True(outcome.IsSuccessful);
         Assert.Empty(outcome.Errors);

@@ -63,7 +63,7 @@ public sealed class FloatingAddressTests : IAsyncDisposable
         }
 
         await fleet.StartHostAsync(Cancelled);
-        Assert.Empty((await fleet.TakeOverAsync(fleet.Key(1))).Errors);
+        Assert.Empty((await fleet.SwitchOverAsync(fleet.Key(1))).Errors);
         await WaitForHolderAsync(fleet, 1);
         await fleet.WaitUntilWellAsync(1);
 

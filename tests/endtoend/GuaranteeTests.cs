@@ -132,7 +132,7 @@ public sealed class GuaranteeTests
         await Task.Delay(TimeSpan.FromSeconds(14), Cancelled);
         await fleet.Topology.Network.HealAsync(Cancelled);
         await fleet.WaitUntilWellAsync(Enumerable.Range(1, 2).Single(server => fleet.Key(server) == successor));
-        Assert.Equal(fleet.Key(0), (await fleet.TakeOverAsync(0)).Successor);
+        Assert.Equal(fleet.Key(0), (await fleet.SwitchOverAsync(0)).Successor);
 
         await old.ExecuteAsync("DO SLEEP(15)", Cancelled);
         Assert.Equal(0, await old.QueryAsync<int>("SELECT @@read_only", Cancelled));

@@ -64,7 +64,7 @@ public sealed class PositionTests
 
         if (own.Length == 0)
         {
-            var outcome = await fleet.TakeOverAsync(designated: 0);
+            var outcome = await fleet.SwitchOverAsync(designated: 0);
             Assert.True(
                 outcome is { IsSuccessful: true, Errors.Count: 0 },
                 $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}"

@@ -54,7 +54,7 @@ public sealed class ProcessHookTests : IDisposable
     public async Task Clients_write_during_the_pre_hooks_of_a_switchover()
     {
         await using var fleet = await StartAsync();
-        var switching = fleet.TakeOverAsync(fleet.Key(1));
+        var switching = fleet.SwitchOverAsync(fleet.Key(1));
         await WaitForHookAsync(fleet, times: 1);
 
         Assert.False(await fleet.Server(0).QueryAsync<bool>("SELECT @@read_only", Cancelled));

@@ -64,7 +64,7 @@ public sealed class SwitchoverTests
         await using var application = await ConnectAsync(fleet.Server(0));
         await RunAsync(application, $"BEGIN; {Insert}");
 
-        var switching = fleet.TakeOverAsync(1);
+        var switching = fleet.SwitchOverAsync(1);
         await fleet.WaitForAsync("the switchover is planned", async () => (await fleet.StateAsync()).Demoted.Count > 0);
         await RunAsync(backup, "FLUSH TABLES WITH READ LOCK");
         await RunAsync(application, "ROLLBACK");
@@ -104,7 +104,7 @@ public sealed class SwitchoverTests
             );
         await using (var heartbeat = await ConnectAsync(fleet.Server(0), "beat", "beat"))
         {
-            var switching = fleet.TakeOverAsync(1);
+            var switching = fleet.SwitchOverAsync(1);
             while (!switching.IsCompleted)
             {
                 await RunAsync(heartbeat, Insert);
@@ -119,7 +119,7 @@ public sealed class SwitchoverTests
 
         await fleet.WaitUntilWellAsync(0);
         await fleet.Server(0).ExecuteAsync("SET GLOBAL gtid_slave_pos = '0-9-500000'", Cancelled);
-        var outcome = await fleet.TakeOverAsync(1);
+        var outcome = await fleet.SwitchOverAsync(1);
         Assert.Empty(outcome.Errors);
         await fleet.WaitUntilWellAsync(1);
     }
@@ -132,7 +132,7 @@ public sealed class SwitchoverTests
         await using (var root = await fleet.Server(0).OpenAsync(Cancelled))
         {
             await RunAsync(root, "LOCK TABLES ham4db_demo.locked WRITE");
-            var outcome = await fleet.TakeOverAsync(1);
+            var outcome = await fleet.SwitchOverAsync(1);
             Assert.Matches("within the budget.*root.*was undone", Assert.Single(outcome.Errors));
             Assert.Empty(
                 await fleet
@@ -156,7 +156,7 @@ public sealed class SwitchoverTests
         await using var application = await ConnectAsync(fleet.Server(0));
         await RunAsync(application, $"BEGIN; {Insert}");
 
-        var switching = fleet.TakeOverAsync(1);
+        var switching = fleet.SwitchOverAsync(1);
         await fleet.WaitForAsync("the switchover is planned", async () => (await fleet.StateAsync()).Demoted.Count > 0);
         await RunAsync(application, "DO SLEEP(1.5); COMMIT");
 
@@ -174,7 +174,7 @@ public sealed class SwitchoverTests
         await using var application = await ConnectAsync(fleet.Server(0));
         var copying = RunAsync(application, "INSERT INTO ham4db_demo.plain SELECT SLEEP(2) FROM ham4db_demo.jobs");
 
-        await fleet.TakeOverAsync(1);
+        await fleet.SwitchOverAsync(1);
 
         await copying;
         Assert.Equal(4, await fleet.Server(0).QueryAsync<int>("SELECT COUNT(*) FROM ham4db_demo.plain", Cancelled));
@@ -240,7 +240,7 @@ public sealed class SwitchoverTests
 
     private static async Task AssertRefusedAsync(Fleet fleet, string code, string reason)
     {
-        var outcome = await fleet.TakeOverAsync(1);
+        var outcome = await fleet.SwitchOverAsync(1);
         Assert.Contains(outcome.Plan!.Blockers, blocker =>
             blocker.Code == code && blocker.Reason.Contains(reason, StringComparison.Ordinal)
         );

@@ -24,7 +24,7 @@ public sealed class TakeoverTests
         await writer.WaitForAsync(w => w.Id > 50, Cancelled);
         foreach (var (from, to) in new[] { (0, 1), (1, 0) })
         {
-            var outcome = await fleet.TakeOverAsync(to);
+            var outcome = await fleet.SwitchOverAsync(to);
             Assert.True(
                 outcome.Successor == fleet.Key(to) && outcome.Errors.Count == 0,
                 $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}"
@@ -110,7 +110,7 @@ public sealed class TakeoverTests
 
         await using (await fleet.Server(1).LockTableAsManagerAsync())
         {
-            var outcome = await fleet.TakeOverAsync(1);
+            var outcome = await fleet.SwitchOverAsync(1);
             Assert.Contains("did not catch up", Assert.Single(outcome.Errors), StringComparison.Ordinal);
             await AssertStillPrimaryAsync(fleet, writer);
             Assert.Empty(await fleet.Store.Steps.ListAsync(outcome.Uid, Cancelled));
@@ -148,7 +148,7 @@ public sealed class TakeoverTests
         await using var locking = new MySqlCommand("LOCK TABLES ham4db_demo.locked WRITE", blocker);
         await locking.ExecuteNonQueryAsync(Cancelled);
 
-        var takeover = fleet.TakeOverAsync(1);
+        var takeover = fleet.SwitchOverAsync(1);
         await fleet.WaitForAsync("writes are being stopped", async () =>
             await fleet.Topology.Primary.QueryAsync<int>(
                 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'SET GLOBAL read_only%'"
@@ -165,7 +165,7 @@ public sealed class TakeoverTests
 
     private static async Task AssertRefusedAsync(Fleet fleet, int designated, string reason)
     {
-        var outcome = await fleet.TakeOverAsync(designated);
+        var outcome = await fleet.SwitchOverAsync(designated);
         Assert.Null(outcome.Successor);
         Assert.Contains(reason, string.Join(' ', outcome.Errors), StringComparison.Ordinal);
         Assert.Empty(await fleet.Store.Steps.ListAsync(outcome.Uid, Cancelled));

@@ -41,7 +41,7 @@ public sealed class VersionMatrixTests
         var readOnly = flavor.IsMariaDb ? "read_only" : "super_read_only";
         Assert.Equal(1, await fleet.Topology.Primary.QueryAsync<int>($"SELECT @@global.{readOnly}", Cancelled));
 
-        var outcome = await fleet.TakeOverAsync(designated: 0);
+        var outcome = await fleet.SwitchOverAsync(designated: 0);
         Assert.True(
             outcome.Successor == fleet.Key(0) && outcome.Errors.Count == 0,
             $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}"

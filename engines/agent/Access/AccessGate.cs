@@ -3,12 +3,12 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Hosting;
 using Microsoft.AspNetCore.Connections.Features;
 
-namespace Ham4Db.OpenGaussAgent.Access;
+namespace Ham4Db.Agent.Access;
 
 /// <summary>
 /// In front of every gRPC call, before its message is read: v2 needs the certificate or token that is configured, the first Ham4DB's service

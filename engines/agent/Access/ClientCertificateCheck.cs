@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.Access;
+namespace Ham4Db.Agent.Access;
 
 /// <summary>Whether a caller's certificate is from the authority that is trusted here, and no other.</summary>
 internal sealed class ClientCertificateCheck

@@ -1,7 +1,7 @@
+using Ham4Db.Agent.Configuration;
 using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.Access;
+namespace Ham4Db.Agent.Access;
 
 /// <summary>The certificate with which the agent serves.</summary>
 internal sealed class OwnCertificate(AgentOptions options)

@@ -1,7 +1,7 @@
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Actions;
+namespace Ham4Db.Agent.Actions;
 
 /// <summary>What sessions and a named lock are on a database that managers connect to: a manager that falls silent loses the lock, and is not heard any more.</summary>
 internal sealed class LeaseTable(TimeProvider time)

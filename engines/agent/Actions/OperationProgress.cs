@@ -1,8 +1,8 @@
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Hosting;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Actions;
+namespace Ham4Db.Agent.Actions;
 
 /// <summary>Takes an action's progress to its operation.</summary>
 internal sealed class OperationProgress(OperationDesk desk, string id, ILogger logger) : IActionProgress

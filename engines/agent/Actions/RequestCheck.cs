@@ -1,10 +1,10 @@
 using System.Text.RegularExpressions;
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Actions;
+namespace Ham4Db.Agent.Actions;
 
 /// <summary>What a request must be, whatever the engine.</summary>
 internal static partial class RequestCheck

@@ -3,10 +3,10 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Google.Protobuf;
-using Ham4Db.OpenGaussAgent.Drills;
-using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.Agent.Drills;
+using Ham4Db.Agent.Fencing;
 
-namespace Ham4Db.OpenGaussAgent.Actions;
+namespace Ham4Db.Agent.Actions;
 
 /// <summary>Files that are either as they were or as they shall be, whenever the agent or the host ends.</summary>
 internal class StateStore

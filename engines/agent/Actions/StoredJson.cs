@@ -1,8 +1,8 @@
 using System.Text.Json.Serialization;
-using Ham4Db.OpenGaussAgent.Drills;
-using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.Agent.Drills;
+using Ham4Db.Agent.Fencing;
 
-namespace Ham4Db.OpenGaussAgent.Actions;
+namespace Ham4Db.Agent.Actions;
 
 [JsonSourceGenerationOptions(RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(StoredDrill))]

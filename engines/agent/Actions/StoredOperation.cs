@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Actions;
+namespace Ham4Db.Agent.Actions;
 
 /// <summary>An operation as it is kept on disk.</summary>
 /// <param name="Operation">The protocol's message, as JSON.</param>

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Actions;
+namespace Ham4Db.Agent.Actions;
 
 /// <summary>What an agent must not forget.</summary>
 /// <param name="Epoch">The highest of a caller.</param>

@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Actions;
+namespace Ham4Db.Agent.Actions;
 
 /// <summary>The agent's copy of its cluster's term, from which a manager without a current store learns it.</summary>
 internal sealed class TermFile(StateStore store)

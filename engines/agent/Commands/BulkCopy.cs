@@ -3,7 +3,7 @@ using System.IO.Pipes;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Ham4Db.OpenGaussAgent.Commands;
+namespace Ham4Db.Agent.Commands;
 
 /// <summary>Copies a large stream from or to a program in blocks, because each small write wakes several threads.</summary>
 internal static partial class BulkCopy

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Commands;
+namespace Ham4Db.Agent.Commands;
 
 /// <summary>A program to run. Its arguments are passed as they are; no shell sees them.</summary>
 /// <param name="Program">Path or name.</param>

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Commands;
+namespace Ham4Db.Agent.Commands;
 
 /// <summary>How a program ended.</summary>
 /// <param name="ExitCode">-1 when it could not be started or was ended by a timeout.</param>

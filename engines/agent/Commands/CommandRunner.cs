@@ -1,9 +1,9 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
-using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.Agent.Fencing;
 
-namespace Ham4Db.OpenGaussAgent.Commands;
+namespace Ham4Db.Agent.Commands;
 
 /// <summary>Runs the database's programs: bounded in time and in what they print.</summary>
 internal sealed class CommandRunner

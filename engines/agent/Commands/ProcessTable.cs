@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 
-namespace Ham4Db.OpenGaussAgent.Commands;
+namespace Ham4Db.Agent.Commands;
 
 /// <summary>Processes of this host, by what the kernel says of them.</summary>
 internal static partial class ProcessTable

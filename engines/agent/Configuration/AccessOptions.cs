@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>Who may call. What is not allowed here is refused.</summary>
 internal sealed record AccessOptions

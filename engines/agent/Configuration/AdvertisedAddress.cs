@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>The address that others are told.</summary>
 internal static class AdvertisedAddress

@@ -1,8 +1,8 @@
 using System.Net;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Rebuilding;
 
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>What each value may be beside the others.</summary>
 internal static class AgentOptionsCheck

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
-using Ham4Db.OpenGaussAgent.Joining;
-using Ham4Db.OpenGaussAgent.PostgreSql;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Joining;
+using Ham4Db.Agent.PostgreSql;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>Reads the options: a JSON file, and environment variables over it (<c>HAM4DB_AGENT__Database__Port</c>).</summary>
 internal static class AgentOptionsReader

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>The configuration cannot be used; the message names every key that is wrong and what is allowed.</summary>
 internal sealed class ConfigurationException : Exception

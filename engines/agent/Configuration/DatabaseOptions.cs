@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>The instance beside the agent.</summary>
 internal sealed record DatabaseOptions

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>The settings of self-fencing.</summary>
 internal sealed record FencingOptions

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>The settings that only MySQL and MariaDB have. A command is a program followed by its arguments.</summary>
 internal sealed record MySqlOptions

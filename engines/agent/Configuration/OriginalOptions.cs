@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>The first Ham4DB's service, which knows neither TLS nor credentials: a port of its own, closed unless it is asked for.</summary>
 internal sealed record OriginalOptions

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>The settings for restarting a server that has crashed.</summary>
 internal sealed record RestartOptions

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>The managers that the agent registers with.</summary>
 internal sealed record ServerOptions

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Ham4Db.OpenGaussAgent.Configuration;
+namespace Ham4Db.Agent.Configuration;
 
 /// <summary>Reads keys one by one, remembers which there are, and collects what is wrong with them.</summary>
 internal sealed class SettingReader(IConfiguration configuration)

@@ -1,11 +1,11 @@
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Hosting;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Drills;
+namespace Ham4Db.Agent.Drills;
 
 /// <summary>Applies the fault of a drill to the primary, and undoes it without a manager.</summary>
 internal sealed class DrillFaults(

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Drills;
+namespace Ham4Db.Agent.Drills;
 
 /// <summary>The latest drill. It is stored before its fault, so that the next agent can undo that.</summary>
 /// <param name="Id">Its ID; empty if there has been none.</param>

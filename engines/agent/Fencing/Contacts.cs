@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>When a manager and a synchronous standby were last heard of, by a clock that nobody sets.</summary>
 internal sealed class Contacts(TimeProvider time)

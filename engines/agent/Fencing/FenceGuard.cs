@@ -1,10 +1,10 @@
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Hosting;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>Stops a fenced primary that was started again. If the managers offer no write lease, it also stops a primary that has lost them and its standbys.</summary>
 internal sealed class FenceGuard(

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>Whether a primary must stop, from what its agent has seen.</summary>
 internal static class FencingDecision

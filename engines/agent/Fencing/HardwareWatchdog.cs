@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Hosting;
 using Microsoft.Win32.SafeHandles;
 
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>A Linux watchdog device, which resets the host. It is armed only while a write lease is at stake.</summary>
 internal sealed partial class HardwareWatchdog(AgentOptions options, ILogger logger) : IWatchdog, IDisposable

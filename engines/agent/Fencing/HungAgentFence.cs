@@ -1,9 +1,9 @@
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>Suspends the primary after systemd has killed an agent that hung. The next agent resumes it once it holds the lease.</summary>
 /// <remarks>That agent would otherwise wait a whole lease for its first renewal, and a successor could be promoted meanwhile.</remarks>

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>Fences the server when the agent can no longer do that itself.</summary>
 internal interface IWatchdog

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>A manager's answer to a request for the write lease.</summary>
 /// <param name="Verdict">One of the constants. Any other word withholds the lease.</param>

@@ -1,10 +1,10 @@
 using System.Text.Json;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Registration;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Hosting;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Registration;
 
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>Tells the primary's agent whom this server follows. Callers share a query, because they need no credentials.</summary>
 internal sealed class SourceReport(

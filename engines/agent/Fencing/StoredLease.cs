@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>The part of the write lease that survives a restart of the agent.</summary>
 /// <param name="Witnesses">The replicas that renew the lease. Without any, the server needs no lease.</param>

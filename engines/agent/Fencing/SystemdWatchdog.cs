@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using System.Text;
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>Has systemd kill an agent that hangs. The unit then runs <see cref="HungAgentFence"/>, and restarts the agent.</summary>
 internal sealed class SystemdWatchdog(string path, FencingOptions options) : IWatchdog, IDisposable

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>Feeds the watchdogs so that they fire when the write lease has expired, and no earlier.</summary>
 /// <remarks>A fixed timeout would either disturb a busy host, or add to the time for which a failover waits.</remarks>

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Http;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Registration;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Http;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Registration;
 
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>
 /// Asks the replicas' agents whom their servers follow. The primary's own list of replicas is no evidence, because it

@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.Fencing;
+namespace Ham4Db.Agent.Fencing;
 
 /// <summary>A primary's right to accept writes. Either all managers or half of its witnesses renew it.</summary>
 /// <remarks>

@@ -1,23 +1,23 @@
 using System.Net;
+using Ham4Db.Agent.Access;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Http;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Joining;
+using Ham4Db.Agent.MySql;
+using Ham4Db.Agent.OpenGauss;
+using Ham4Db.Agent.PostgreSql;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Rebuilding;
+using Ham4Db.Agent.Restarting;
 using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Http;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Joining;
-using Ham4Db.OpenGaussAgent.MySql;
-using Ham4Db.OpenGaussAgent.OpenGauss;
-using Ham4Db.OpenGaussAgent.PostgreSql;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Rebuilding;
-using Ham4Db.OpenGaussAgent.Restarting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 
-namespace Ham4Db.OpenGaussAgent.Hosting;
+namespace Ham4Db.Agent.Hosting;
 
 /// <summary>Puts the agent together.</summary>
 internal static class AgentHost

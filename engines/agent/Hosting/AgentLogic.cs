@@ -1,14 +1,14 @@
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Drills;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Rebuilding;
-using Ham4Db.OpenGaussAgent.Registration;
-using Ham4Db.OpenGaussAgent.Restarting;
+using Ham4Db.Agent.Access;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Drills;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Rebuilding;
+using Ham4Db.Agent.Registration;
+using Ham4Db.Agent.Restarting;
 
-namespace Ham4Db.OpenGaussAgent.Hosting;
+namespace Ham4Db.Agent.Hosting;
 
 /// <summary>The agent's lease, fencing and operations, without its ports, its clock and its database.</summary>
 internal static class AgentLogic

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Hosting;
+namespace Ham4Db.Agent.Hosting;
 
 /// <summary>The ports that are in fact listened on; 0 for one that is closed.</summary>
 internal sealed class AgentPorts

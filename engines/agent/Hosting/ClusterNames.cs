@@ -1,8 +1,8 @@
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Hosting;
+namespace Ham4Db.Agent.Hosting;
 
 /// <summary>Which node an address belongs to, from the cluster's own view: a channel's port is not the database's.</summary>
 internal sealed class ClusterNames(DatabasePrograms programs, TimeProvider time)

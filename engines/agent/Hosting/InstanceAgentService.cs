@@ -1,13 +1,13 @@
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Drills;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Joining;
-using Ham4Db.OpenGaussAgent.MySql;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Access;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Drills;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Joining;
+using Ham4Db.Agent.MySql;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Hosting;
+namespace Ham4Db.Agent.Hosting;
 
 /// <summary>The service of v2.</summary>
 internal sealed class InstanceAgentService(

@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.Hosting;
+namespace Ham4Db.Agent.Hosting;
 
 /// <summary>Logs in at the start, so that whoever installs the agent reads of a refusal before any manager asks.</summary>
 internal sealed class LoginCheck(DatabaseOptions options, LocalSession session, IDatabase database) : BackgroundService

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Parsing;
+using Ham4Db.Agent.Parsing;
 
-namespace Ham4Db.OpenGaussAgent.Hosting;
+namespace Ham4Db.Agent.Hosting;
 
 /// <summary>Nodes by their addresses.</summary>
 internal sealed class NameTable(IReadOnlyList<OmViewNode> nodes)

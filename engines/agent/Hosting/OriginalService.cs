@@ -1,12 +1,12 @@
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Protocol.Original;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Ham4Db.Agent.Access;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Protocol.Original;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Hosting;
+namespace Ham4Db.Agent.Hosting;
 
 /// <summary>The first Ham4DB's service, for its server.</summary>
 internal sealed class OriginalService(

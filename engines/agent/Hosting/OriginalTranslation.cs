@@ -1,10 +1,10 @@
 using System.Globalization;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Protocol.Original;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Protocol.Original;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Hosting;
+namespace Ham4Db.Agent.Hosting;
 
 /// <summary>v2's words in those of the first Ham4DB, whose server compares them in lower case.</summary>
 internal static class OriginalTranslation

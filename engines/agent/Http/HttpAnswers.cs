@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Text;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Hosting;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Http;
+namespace Ham4Db.Agent.Http;
 
 /// <summary>The port for HTTP: looks only, and never oftener than once in a while, whoever asks.</summary>
 internal sealed class HttpAnswers(

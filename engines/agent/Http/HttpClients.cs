@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Http;
+namespace Ham4Db.Agent.Http;
 
 /// <summary>Creates the clients with which the agent calls managers and other agents. The simulator replaces it.</summary>
 internal class HttpClients

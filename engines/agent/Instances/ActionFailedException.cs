@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.Agent.Commands;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>An action did not do what it should; the message is a sentence for people.</summary>
 internal sealed class ActionFailedException : Exception

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>Connection strings of libpq: <c>host=... port=...</c>, with values in quotes.</summary>
 internal static class ConnInfo

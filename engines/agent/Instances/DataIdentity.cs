@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>What the data directory, and the server that runs in it, say about themselves.</summary>
 /// <param name="Identifier">The system identifier or server UUID in its files; empty if there is none or it cannot be read.</param>

@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>The database's programs with this instance's folders and time limits.</summary>
 internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner runner)

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>Measures the file systems that a server writes to.</summary>
 internal class DiskSpace

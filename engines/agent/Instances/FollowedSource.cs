@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>The source that a replica receives from, or tries to.</summary>
 /// <param name="Digest">Identifies the source's address; empty if there is none or the receiver is stopped.</param>

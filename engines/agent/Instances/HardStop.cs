@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.Agent.Commands;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>Ends a server within a time, whether it still listens to its own programs or not.</summary>
 internal static class HardStop

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>Is told how far an action is.</summary>
 internal interface IActionProgress

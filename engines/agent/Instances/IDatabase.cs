@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>The instance beside this agent, by its engine's own programs.</summary>
 internal interface IDatabase

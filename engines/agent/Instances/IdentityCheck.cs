@@ -1,10 +1,10 @@
 using System.Net;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Rebuilding;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>
 /// Checks that Database:DataFolder belongs to the server that a manager means. Only what the server itself has reported

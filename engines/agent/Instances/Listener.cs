@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>A listening TCP socket on this host, according to /proc.</summary>
 internal sealed record Listener(IPAddress Address, string Inode)

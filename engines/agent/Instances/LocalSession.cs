@@ -1,9 +1,9 @@
 using System.Net.Sockets;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Hosting;
 using Npgsql;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>
 /// One kept connection to the instance over its Unix socket, for questions that are asked each second: programs would be started for each otherwise.

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>What the server at the agent's advertised address has told a manager about itself.</summary>
 /// <param name="Identifier">Its system identifier or server UUID; empty if it has none.</param>

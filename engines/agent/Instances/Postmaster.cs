@@ -1,10 +1,10 @@
 using System.Globalization;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.MySql;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.MySql;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>The first process of a server, by the file that it keeps in its data folder (postmaster.pid, the same in openGauss and PostgreSQL).</summary>
 /// <param name="Process">Whether it lives.</param>

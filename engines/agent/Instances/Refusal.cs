@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>Why a request is not taken.</summary>
 /// <param name="Status">For the caller's program.</param>

@@ -1,6 +1,6 @@
 using System.Data.Common;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>Rows of an answer as text.</summary>
 /// <param name="Columns">Their names.</param>

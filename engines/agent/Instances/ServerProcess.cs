@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>The server's process, as the operating system shows it. The simulator replaces it.</summary>
 internal class ServerProcess(DatabaseOptions options)

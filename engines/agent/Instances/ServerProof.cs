@@ -1,8 +1,8 @@
 using System.Threading.Channels;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Hosting;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Hosting;
 
-namespace Ham4Db.OpenGaussAgent.Instances;
+namespace Ham4Db.Agent.Instances;
 
 /// <summary>
 /// Proves that the agent's server is the one that the managers find at its advertised address. An agent that is shown

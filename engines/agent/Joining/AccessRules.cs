@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>Ham4Db's part of <c>pg_hba.conf</c>, in which the first matching line decides.</summary>
 internal static class AccessRules

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.PostgreSql;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.PostgreSql;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>The configuration and the systemd units with which the agent runs beside a server.</summary>
 internal sealed class AgentInstallation(LocalServer server, string name, string user, string group)

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Ham4Db.Engines.Shared.Joining;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>Lets the kernel end a connection whose peer has vanished after about 25 s instead of 15 minutes.</summary>
 /// <remarks>

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Ham4Db.Agent.PostgreSql;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.OpenGaussAgent.PostgreSql;
-using Ham4Db.OpenGaussAgent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>The files of a joined host that its agent replaces. The server reads the certificate from here too.</summary>
 internal sealed class HostFiles(string folder)

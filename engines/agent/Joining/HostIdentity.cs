@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>The key and the token that a host makes for itself. The key never leaves it.</summary>
 internal sealed record HostIdentity(string Name, string KeyPem, string Token)

@@ -1,9 +1,9 @@
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>Takes the steps of the setup that a manager requests of a joined host.</summary>
 internal sealed class HostSetup(AgentOptions options, HostSync sync, PortTest ports, IServerSetup? server = null)

@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>Fetches a joined host's managers, passwords and certificate, and stores them.</summary>
 internal sealed class HostSync(AgentOptions options) : IDisposable

@@ -2,11 +2,11 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Ham4Db.Agent.Configuration;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary><c>ham4db-agent join</c>: gets this host its certificate, and starts the agent beside its server.</summary>
 internal static class JoinCommand

@@ -1,9 +1,9 @@
 using System.Globalization;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Instances;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>A database server that runs on this host.</summary>
 /// <param name="Product">mariadb, mysql, postgresql or opengauss.</param>

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>The statements for Ham4Db's accounts on MySQL and MariaDB. Each can be repeated.</summary>
 internal static class MySqlAccounts

@@ -1,9 +1,9 @@
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.MySql;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.MySql;
 using MySqlConnector;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>The MySQL or MariaDB server of a joined host, as root sees it.</summary>
 /// <param name="Name">The name with which the host has joined.</param>

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.OpenGaussAgent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>A setting that a protected server needs.</summary>
 /// <param name="Name">The option, which is also the name of the variable.</param>

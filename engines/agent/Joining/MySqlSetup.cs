@@ -1,9 +1,9 @@
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
 using MySqlConnector;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>The steps of the setup on MySQL and MariaDB. They run as root, in <see cref="RootHelper"/>.</summary>
 internal sealed class MySqlSetup(MySqlHost host) : IServerSetup

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>Tests the connections between hosts before their servers listen for them.</summary>
 internal sealed class PortTest(TimeProvider time) : IDisposable

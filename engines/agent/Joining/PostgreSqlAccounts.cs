@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>The statements for Ham4Db's roles. Each can be repeated.</summary>
 internal static class PostgreSqlAccounts

@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Text;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.PostgreSql;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.PostgreSql;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>The steps of the setup on PostgreSQL. The agent's account is the server's superuser, so none needs root.</summary>
 internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms programs, CommandRunner runner)

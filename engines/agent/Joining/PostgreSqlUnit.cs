@@ -1,7 +1,7 @@
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.OpenGaussAgent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>The only step that needs root on PostgreSQL: starting the server in its unit, so that systemctl keeps working.</summary>
 internal sealed class PostgreSqlUnit(string unit) : IServerSetup

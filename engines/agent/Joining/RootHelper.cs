@@ -1,10 +1,10 @@
 using System.Net.Sockets;
 using Google.Protobuf;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Joining;
+namespace Ham4Db.Agent.Joining;
 
 /// <summary>
 /// The agent has no privileges, but it needs root for the server's unit, and for the option files and the root account

@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Rebuilding;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>
 /// Writes the transactions that the primary lacks as binary log files, which mysqlbinlog can show and replay. Whatever cannot

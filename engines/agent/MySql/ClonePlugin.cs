@@ -1,9 +1,9 @@
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
 using MySqlConnector;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>Clones into a separate directory, because a clone in place deletes the server's data before it copies anything.</summary>
 internal sealed class ClonePlugin(DatabaseOptions options, MySqlServer server, TimeProvider time) : ICopyMethod

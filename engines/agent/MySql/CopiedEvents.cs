@@ -1,8 +1,8 @@
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>Keeps a MariaDB copy from running its donor's scheduled events, which read_only does not stop.</summary>
 internal sealed class CopiedEvents(DatabaseOptions options, MySqlServer server, CommandRunner runner)

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.Agent.Rebuilding;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>Tells what users have put into a data directory from the server's own files.</summary>
 internal static class DataContents

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Protocol;
 using Microsoft.Win32.SafeHandles;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>
 /// Finds the server by the locks that it holds on its data files. Unlike a PID file, a lock cannot be stale, and it exists

@@ -1,8 +1,8 @@
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.PostgreSql;
-using Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.PostgreSql;
+using Ham4Db.Agent.Rebuilding;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>Exchanges the files of a stopped server for a copy, and back. It only renames, and it resumes after an interruption.</summary>
 internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, RebuildJournal journal, string order)

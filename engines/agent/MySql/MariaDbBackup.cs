@@ -1,13 +1,13 @@
 using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Rebuilding;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>Downloads a backup from a <see cref="BackupDonor"/> and prepares it.</summary>
 internal sealed class MariaDbBackup(

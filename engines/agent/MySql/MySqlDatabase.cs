@@ -1,12 +1,12 @@
 using System.Globalization;
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
 using MySqlConnector;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>A MySQL or MariaDB server. The manager handles its replication over SQL, so the agent does only what needs the host.</summary>
 internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, FileLayout layout, TimeProvider time)

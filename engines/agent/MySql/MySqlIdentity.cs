@@ -1,8 +1,8 @@
 using System.Globalization;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>Reads the identity of a MySQL or MariaDB data directory.</summary>
 internal sealed class MySqlIdentity(DatabaseOptions options, MySqlServer server)

@@ -1,10 +1,10 @@
 using System.Globalization;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
 using MySqlConnector;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>Starts, stops and queries the local MySQL or MariaDB server.</summary>
 internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner, TimeProvider time)

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>Finds the settings that were changed in the option files and wait for a restart. The server does not report them.</summary>
 internal static class PendingOptions

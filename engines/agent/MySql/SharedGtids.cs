@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>The transactions that the primary has, by origin: a server UUID, or MariaDB's domain and server ID.</summary>
 internal sealed class SharedGtids(string text)

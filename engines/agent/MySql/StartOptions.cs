@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Ham4Db.OpenGaussAgent.MySql;
+namespace Ham4Db.Agent.MySql;
 
 /// <summary>Reads the options that a server starts with. The running server cannot report them after a SET GLOBAL.</summary>
 internal static class StartOptions

@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Net;
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.OpenGauss;
+namespace Ham4Db.Agent.OpenGauss;
 
 /// <summary>Limits the sources of a standby with openGauss's disable_conn().</summary>
 internal sealed class ConnectionLock(DatabasePrograms programs, OpenGaussLook look, LocalSession session)

@@ -1,10 +1,10 @@
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.OpenGauss;
+namespace Ham4Db.Agent.OpenGauss;
 
 /// <summary>Finds out whether openGauss's own cluster manager decides here. Its program is installed in many places where it does not.</summary>
 internal sealed class ManagerDetector(DatabaseOptions options, DatabasePrograms programs, TimeProvider time)

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Parsing;
+using Ham4Db.Agent.Parsing;
 
-namespace Ham4Db.OpenGaussAgent.OpenGauss;
+namespace Ham4Db.Agent.OpenGauss;
 
 /// <summary>How an openGauss said that it is.</summary>
 /// <param name="Report">Role, state and whom it streams to and from.</param>

@@ -1,14 +1,14 @@
 using System.Diagnostics;
 using System.Globalization;
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.OpenGauss;
+namespace Ham4Db.Agent.OpenGauss;
 
 /// <summary>An openGauss instance by gs_ctl, gs_guc, gsql and, for the cluster, gs_om and cm_ctl.</summary>
 internal sealed class OpenGaussDatabase(
@@ -184,7 +184,7 @@ internal sealed class OpenGaussDatabase(
                 );
                 break;
             case Action.Failover or Action.Switchover:
-                await TakeOverAsync(
+                await SwitchOverAsync(
                     request.Action == Action.Failover ? "failover" : "switchover",
                     progress,
                     cancellationToken
@@ -259,7 +259,7 @@ internal sealed class OpenGaussDatabase(
     }
 
     // gs_ctl has been seen to end well without having done it: what the instance says afterwards counts.
-    private async Task TakeOverAsync(string verb, IActionProgress progress, CancellationToken cancellationToken)
+    private async Task SwitchOverAsync(string verb, IActionProgress progress, CancellationToken cancellationToken)
     {
         var before = (await RoleAsync(cancellationToken)).Role;
         if (before == Role.Primary)

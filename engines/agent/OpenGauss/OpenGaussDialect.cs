@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.OpenGauss;
+namespace Ham4Db.Agent.OpenGauss;
 
 /// <summary>What differs between the releases of openGauss, 2.0 to 7.0, by their public source. Editions differ in their name only.</summary>
 /// <param name="Edition">Such as <c>openGauss-lite</c>; empty where it is not known.</param>

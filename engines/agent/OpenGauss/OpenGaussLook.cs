@@ -1,10 +1,10 @@
 using System.Text;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.OpenGauss;
+namespace Ham4Db.Agent.OpenGauss;
 
 /// <summary>
 /// How an openGauss is: by the functions that gs_ctl query asks itself, over a kept connection. Without one, by gs_ctl and gsql.

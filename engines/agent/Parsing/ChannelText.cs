@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Parsing;
+namespace Ham4Db.Agent.Parsing;
 
 /// <summary>A sender's channel, <c>10.0.0.1:15401--&gt;10.0.0.2:52414</c>, or a receiver's, with the arrow the other way; IPv6 with or without square brackets.</summary>
 internal static class ChannelText

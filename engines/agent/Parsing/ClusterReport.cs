@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Parsing;
+namespace Ham4Db.Agent.Parsing;
 
 /// <summary>What <c>gs_om -t status --detail</c> or <c>cm_ctl query -Cv</c> says about a cluster.</summary>
 internal sealed class ClusterReport

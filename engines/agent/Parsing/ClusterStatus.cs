@@ -1,7 +1,7 @@
 using System.Globalization;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Parsing;
+namespace Ham4Db.Agent.Parsing;
 
 /// <summary>
 /// Reads the tables of <c>gs_om -t status --detail</c> and <c>cm_ctl query -Cv[ipd]</c>: with and without a port column (before the instance

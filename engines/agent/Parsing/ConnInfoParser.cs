@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Ham4Db.OpenGaussAgent.Parsing;
+namespace Ham4Db.Agent.Parsing;
 
 /// <summary>Parses libpq connection strings. The PostgreSQL engine compiles this file too.</summary>
 internal static class ConnInfoParser

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Ham4Db.OpenGaussAgent.Parsing;
+namespace Ham4Db.Agent.Parsing;
 
 /// <summary>What <c>pg_controldata</c> reads from a data folder, running or not.</summary>
 /// <param name="SystemIdentifier">Empty when it does not say.</param>

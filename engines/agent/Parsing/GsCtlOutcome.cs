@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Parsing;
+namespace Ham4Db.Agent.Parsing;
 
 /// <summary>What <c>gs_ctl query</c> found.</summary>
 internal enum GsCtlOutcome

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Parsing;
+namespace Ham4Db.Agent.Parsing;
 
 /// <summary>Reads what <c>gs_ctl query -D DIR</c> prints. Never throws; what it does not understand it notes.</summary>
 internal static class GsCtlQuery

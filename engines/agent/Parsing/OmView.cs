@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Ham4Db.OpenGaussAgent.Parsing;
+namespace Ham4Db.Agent.Parsing;
 
 /// <summary>Reads <c>gs_om -t view</c>. Never throws; a node without a port is left out.</summary>
 internal static class OmView

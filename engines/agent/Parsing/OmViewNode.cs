@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Parsing;
+namespace Ham4Db.Agent.Parsing;
 
 /// <summary>A node of <c>gs_om -t view</c>, which knows every port.</summary>
 /// <param name="Name">As it is written there.</param>

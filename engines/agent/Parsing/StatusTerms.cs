@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Parsing;
+namespace Ham4Db.Agent.Parsing;
 
 /// <summary>
 /// Every word that openGauss and its tools use for a role, a state or a reason (versions 1.1 to 7.0, with and without CM).

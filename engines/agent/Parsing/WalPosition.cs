@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Ham4Db.OpenGaussAgent.Parsing;
+namespace Ham4Db.Agent.Parsing;
 
 /// <summary>A place in the write-ahead log, <c>16/B374D848</c> as databases write it.</summary>
 internal static class WalPosition

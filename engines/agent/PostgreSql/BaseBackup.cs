@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Rebuilding;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>
 /// Replaces a server's data with a base backup. The copy is made next to the old data, on the same disks, and the old data

@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>
 /// The first fields of <c>global/pg_control</c>, which have the same layout in all supported versions. They are read

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>
 /// Files in the data folder that are this node's own: pg_rewind and pg_basebackup would put the source's in their place.

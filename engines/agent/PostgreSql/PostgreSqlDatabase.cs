@@ -2,13 +2,13 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>A PostgreSQL instance by pg_ctl, psql, pg_rewind and pg_basebackup.</summary>
 internal sealed class PostgreSqlDatabase(

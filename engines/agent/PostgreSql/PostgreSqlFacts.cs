@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>The answer to the one question that a running PostgreSQL is asked.</summary>
 internal sealed record PostgreSqlFacts(

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>Reads the identity of a PostgreSQL data directory.</summary>
 internal sealed class PostgreSqlIdentity(AgentOptions options, DatabasePrograms programs)

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>Everything about a running PostgreSQL 13 to 18 in one round trip.</summary>
 internal static class PostgreSqlQuestion

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>The row of pg_stat_wal_receiver.</summary>
 internal sealed record PostgreSqlReceiver(

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>A row of pg_stat_replication.</summary>
 internal sealed record PostgreSqlSender(

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>A row of pg_replication_slots.</summary>
 internal sealed record PostgreSqlSlot(string Name, bool Active, string? Restart);

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>Finds PostgreSQL's server programs, which Debian's and PGDG's packages keep off the PATH.</summary>
 internal static class PostgreSqlTools

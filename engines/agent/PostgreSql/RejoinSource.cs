@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Text.Json;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>The server that a rejoin follows, reached as <c>Database:ManagerUser</c>.</summary>
 internal sealed class RejoinSource(

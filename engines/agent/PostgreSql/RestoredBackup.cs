@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Rebuilding;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Rebuilding;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>Turns what a backup tool restores into a copy like that of pg_basebackup.</summary>
 internal sealed class RestoredBackup(BackupRestore tool, string dataFolder, SourceFacts? source)

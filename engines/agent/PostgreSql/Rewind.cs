@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Parsing;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Parsing;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>Runs pg_rewind, and finds out whether the result can catch up with the source.</summary>
 internal sealed class Rewind(

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>Where an instance's postgresql.conf is: in the data folder, or elsewhere, as Debian has it in /etc/postgresql.</summary>
 internal sealed partial class ServerConfiguration(DatabaseOptions options, string stateFolder)

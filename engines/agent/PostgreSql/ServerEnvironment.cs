@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>The environment of the last postmaster, from which archive_command often takes its destination and credentials.</summary>
 internal sealed class ServerEnvironment(string stateFolder)

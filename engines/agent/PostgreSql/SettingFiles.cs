@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>Reads and changes a server's configuration files without starting a program, because clients may be waiting.</summary>
 /// <param name="dataFolder">The data directory.</param>

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>
 /// Up to version 15 pg_rewind reads the source's timeline from its last checkpoint, which is an old one just after a promotion, and then finds that nothing

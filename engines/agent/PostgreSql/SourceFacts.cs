@@ -1,7 +1,7 @@
 using System.Globalization;
-using Ham4Db.OpenGaussAgent.Parsing;
+using Ham4Db.Agent.Parsing;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>What a rejoin needs to know about the server that it will follow.</summary>
 internal sealed record SourceFacts(

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>
 /// A <c>standby.signal</c> file that fences a former primary. It works without the agent, and a deliberate promotion

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>Reads why a start failed, which pg_ctl does not report. Create it before the start.</summary>
 internal sealed partial class StartLog(DatabaseOptions options)

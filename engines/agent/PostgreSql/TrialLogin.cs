@@ -1,9 +1,9 @@
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>Logs in to a future source with the settings that a rejoin would use. It changes nothing.</summary>
 internal sealed class TrialLogin(AgentOptions options, DatabasePrograms programs, ServerConfiguration configuration)

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.PostgreSql;
+namespace Ham4Db.Agent.PostgreSql;
 
 /// <summary>
 /// Finds errors that a running server tolerates and a starting one does not. A postmaster in a temporary directory loads

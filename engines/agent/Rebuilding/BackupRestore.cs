@@ -1,8 +1,8 @@
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.Rebuilding;
+namespace Ham4Db.Agent.Rebuilding;
 
 /// <summary>Runs the operator's backup tool. The command comes only from the agent's configuration, never from a request.</summary>
 internal sealed class BackupRestore(DatabaseOptions options, DatabasePrograms programs)

@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Rebuilding;
+namespace Ham4Db.Agent.Rebuilding;
 
 /// <summary>Operations on directories that may not exist.</summary>
 internal static class Folders

@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Rebuilding;
+namespace Ham4Db.Agent.Rebuilding;
 
 /// <summary>An engine's steps of a rebuild. Each step can be repeated after an interruption at any point.</summary>
 internal interface IDataReplacement

@@ -1,8 +1,8 @@
 using System.Text;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.PostgreSql;
 
-namespace Ham4Db.OpenGaussAgent.Rebuilding;
+namespace Ham4Db.Agent.Rebuilding;
 
 /// <summary>Records on disk how far each rebuild has come.</summary>
 internal sealed class RebuildJournal(AgentOptions options)

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Rebuilding;
+namespace Ham4Db.Agent.Rebuilding;
 
 /// <summary>Saves the WAL segments from a position on.</summary>
 internal static class WalExport

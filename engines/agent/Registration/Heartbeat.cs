@@ -4,14 +4,14 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
-using Ham4Db.OpenGaussAgent.Access;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Http;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Access;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Hosting;
+using Ham4Db.Agent.Http;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.Registration;
+namespace Ham4Db.Agent.Registration;
 
 /// <summary>Tells every manager, again and again, where this agent is; an answer is a sign of life of the manager.</summary>
 internal sealed class Heartbeat(

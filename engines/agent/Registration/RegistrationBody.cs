@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.Registration;
+namespace Ham4Db.Agent.Registration;
 
 /// <summary>What a manager is told.</summary>
 internal sealed record RegistrationBody(

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.Registration;
+namespace Ham4Db.Agent.Registration;
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(FollowedSource))]

@@ -1,10 +1,10 @@
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Hosting;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.Restarting;
+namespace Ham4Db.Agent.Restarting;
 
 /// <summary>Restarts a server that this agent has seen running, and that has crashed.</summary>
 /// <remarks>It stores nothing, so an agent that starts beside a server that is down leaves that server alone.</remarks>

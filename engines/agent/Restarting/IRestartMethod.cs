@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Restarting;
+namespace Ham4Db.Agent.Restarting;
 
 /// <summary>An engine's part of restarting a server that has crashed.</summary>
 internal interface IRestartMethod

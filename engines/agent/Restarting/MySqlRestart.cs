@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.MySql;
 
-namespace Ham4Db.OpenGaussAgent.Restarting;
+namespace Ham4Db.Agent.Restarting;
 
 /// <summary>Restarts MySQL or MariaDB if its options make it read-only. Only a manager gives a primary its writes back.</summary>
 internal sealed class MySqlRestart(DatabaseOptions options, MySqlServer mySql) : IRestartMethod

@@ -1,10 +1,10 @@
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.PostgreSql;
 
-namespace Ham4Db.OpenGaussAgent.Restarting;
+namespace Ham4Db.Agent.Restarting;
 
 /// <summary>Restarts a standby as it is, and a primary read-only. Only a manager gives a primary its writes back.</summary>
 internal sealed class PostgreSqlRestart(AgentOptions options, DatabasePrograms programs, WriteLease lease)

@@ -1,10 +1,10 @@
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Restarting;
+namespace Ham4Db.Agent.Restarting;
 
 /// <summary>Keeps the agent's own restart apart from the actions of managers, and remembers which process they have stopped.</summary>
 internal sealed class RestartGate(AgentOptions options, OperationDesk desk, ServerProcess process)

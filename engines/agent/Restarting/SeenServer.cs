@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Instances;
 
-namespace Ham4Db.OpenGaussAgent.Restarting;
+namespace Ham4Db.Agent.Restarting;
 
 /// <summary>What has to be read of a server process while it runs, to judge its end later.</summary>
 /// <param name="Identity">From <see cref="ServerProcess.Identify"/>.</param>

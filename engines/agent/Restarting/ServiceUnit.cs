@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.Restarting;
+namespace Ham4Db.Agent.Restarting;
 
 /// <summary>Asks systemd what it intends for a server that is down.</summary>
 internal sealed class ServiceUnit(DatabaseOptions options, CommandRunner runner)

@@ -88,7 +88,7 @@ static class PlanSteps
     /// <summary>
     /// Clients wait only for the candidate to catch up and be promoted. Siblings move last, unless its first commit would wait for them: those go ahead.
     /// </summary>
-    public static IReadOnlyList<PlanStep> ForTakeover(CandidateAssessment candidate)
+    public static IReadOnlyList<PlanStep> ForSwitchover(CandidateAssessment candidate)
     {
         var (key, old) = (candidate.Key, candidate.Context.Old.Key);
         var ahead = MovingAhead(candidate);

@@ -151,7 +151,9 @@ public static partial class RecoveryPlanner
                     .OrderBy(r => r.Instance),
             ],
             Steps =
-                context.Kind == RecoveryKind.DeadPrimary ? PlanSteps.AfterLoss(chosen) : PlanSteps.ForTakeover(chosen),
+                context.Kind == RecoveryKind.DeadPrimary
+                    ? PlanSteps.AfterLoss(chosen)
+                    : PlanSteps.ForSwitchover(chosen),
         };
     }
 

@@ -3,7 +3,7 @@ using Ham4Db.Core.Model;
 namespace Ham4Db.Core.Ports;
 
 /// <summary>What only servers with binary logs, MySQL and MariaDB, can do over an <see cref="IInstanceSession"/>.</summary>
-public interface IBinlogSession : IUnfencedBinlog
+public interface IBinlogSession : IUncheckedBinlog
 {
     /// <summary>Closes the current binary log and begins a new one.</summary>
     Task FlushBinaryLogsAsync(CancellationToken cancellationToken);

@@ -6,7 +6,7 @@ namespace Ham4Db.Core.PseudoGtid;
 /// <summary>A log read over a session.</summary>
 /// <param name="session">The session.</param>
 /// <param name="kind">Which log.</param>
-public sealed class SessionLog(IUnfencedSession session, LogKind kind) : IEventLog
+public sealed class SessionLog(IUncheckedSession session, LogKind kind) : IEventLog
 {
     /// <inheritdoc/>
     public string Name => $"the {(kind == LogKind.Binary ? "binary" : "relay")} log of {session.Key}";

@@ -1,5 +1,5 @@
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Core.Model;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Engines.OpenGauss.Probing;
 

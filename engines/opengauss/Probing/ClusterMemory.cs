@@ -1,4 +1,4 @@
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 
 namespace Ham4Db.Engines.OpenGauss.Probing;
 

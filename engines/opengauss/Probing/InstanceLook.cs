@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.OpenGaussAgent.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ham4Db.Engines.OpenGauss.Probing;

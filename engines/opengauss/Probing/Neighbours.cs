@@ -1,6 +1,6 @@
 using System.Net;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Core.Model;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Engines.OpenGauss.Probing;
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Engines.OpenGauss.Probing;
 

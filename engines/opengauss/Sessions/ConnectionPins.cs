@@ -1,10 +1,10 @@
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.OpenGauss.Probing;
-using Ham4Db.OpenGaussAgent.Protocol;
 using Microsoft.Extensions.Logging;
-using AgentAction = Ham4Db.OpenGaussAgent.Protocol.Action;
+using AgentAction = Ham4Db.Agent.Protocol.Action;
 
 namespace Ham4Db.Engines.OpenGauss.Sessions;
 

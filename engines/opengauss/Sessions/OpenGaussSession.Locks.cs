@@ -1,7 +1,7 @@
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.OpenGauss.Probing;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Engines.OpenGauss.Sessions;
 

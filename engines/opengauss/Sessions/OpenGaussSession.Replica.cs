@@ -1,8 +1,8 @@
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.OpenGauss.Probing;
-using Ham4Db.OpenGaussAgent.Protocol;
-using AgentAction = Ham4Db.OpenGaussAgent.Protocol.Action;
+using AgentAction = Ham4Db.Agent.Protocol.Action;
 
 namespace Ham4Db.Engines.OpenGauss.Sessions;
 

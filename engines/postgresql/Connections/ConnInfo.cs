@@ -1,8 +1,8 @@
 using System.Globalization;
+using Ham4Db.Agent.Parsing;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.PostgreSql.Slots;
-using Ham4Db.OpenGaussAgent.Parsing;
 
 namespace Ham4Db.Engines.PostgreSql.Connections;
 

@@ -125,7 +125,7 @@ internal sealed partial class PostgreSqlSession
         // A tool reconnects within seconds, and applications must not wait for its slot.
         if (memory.HasSlotsToKeep)
         {
-            _ = new SlotKeeper(opener, options, _ => memory, cleaner.Logger).TakeOverAsync(key);
+            _ = new SlotKeeper(opener, options, _ => memory, cleaner.Logger).SwitchOverAsync(key);
         }
         foreach (var slot in _left)
         {

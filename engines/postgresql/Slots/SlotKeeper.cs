@@ -57,7 +57,7 @@ internal sealed class SlotKeeper(
     }
 
     /// <summary>Turns the copies on a server that has just been promoted into slots. The next pass does it if this fails.</summary>
-    public async Task TakeOverAsync(InstanceKey promoted)
+    public async Task SwitchOverAsync(InstanceKey promoted)
     {
         var connections = new ConcurrentDictionary<InstanceKey, ServerConnection>();
         var server = await ReadAsync(promoted, connections, CancellationToken.None);

@@ -4,11 +4,11 @@ using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Functions.Agents;
 

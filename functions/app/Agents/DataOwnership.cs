@@ -15,7 +15,7 @@ public sealed class DataOwnership(FleetStore store, EngineRegistry engines, Rebu
     /// <summary>The server as it responds now, or else as it last did in any cluster.</summary>
     public async Task<ExpectedServer> IdentifyAsync(InstanceKey key, CancellationToken cancellationToken)
     {
-        var probe = await engines.For(key).ProbeAsync(key, Evidence.Patient, cancellationToken);
+        var probe = await engines.For(key).ProbeAsync(key, ProbeTimeouts.Patient, cancellationToken);
         if (probe.Snapshot is { } snapshot)
         {
             return new(key, snapshot, IsRunning: true);

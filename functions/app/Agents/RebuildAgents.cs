@@ -1,6 +1,6 @@
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Ports;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Functions.Agents;
 

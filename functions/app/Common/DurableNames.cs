@@ -21,7 +21,7 @@ public static class DurableNames
     public const string RunPreHooks = "RunPreHooks";
     public const string VerifyCommit = "VerifyCommit";
     public const string PrepareRepair = "PrepareRepair";
-    public const string PrepareTakeover = "PrepareTakeover";
+    public const string PrepareSwitchover = "PrepareTakeover";
     public const string PromoteCandidate = "PromoteCandidate";
     public const string RebuildInstance = "RebuildInstance";
     public const string RebuildStep = "RebuildStep";

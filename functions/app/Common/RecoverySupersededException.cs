@@ -1,4 +1,4 @@
 namespace Ham4Db.Functions.Common;
 
-/// <summary>A step was about to change a cluster without the right to: another recovery is newer, or another operator holds the server.</summary>
-public sealed class RecoverySupersededException(string message) : Exception(message);
+/// <summary>A newer recovery, another manager or an operator is in charge of the cluster or the server.</summary>
+public sealed class RecoverySupersededException(string message) : RecoveryStoppedException(message);

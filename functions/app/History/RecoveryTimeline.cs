@@ -58,14 +58,14 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
     /// Lets the steps of a switchover run even if the store does not take their records. Its promotion must be on
     /// record, because any later manager concludes from that what may have followed.
     /// </summary>
-    public void BeginHurry(FencingToken ticket) => _hurried[ticket.Uid] = true;
+    public void BeginHurry(EpochTicket ticket) => _hurried[ticket.Uid] = true;
 
     /// <summary>Makes steps wait for their records again.</summary>
-    public void EndHurry(FencingToken ticket) => _hurried.TryRemove(ticket.Uid, out _);
+    public void EndHurry(EpochTicket ticket) => _hurried.TryRemove(ticket.Uid, out _);
 
     /// <summary>The targets of the steps of a kind that a recovery has begun, also in a process that has died.</summary>
     public async Task<IReadOnlySet<InstanceKey>> BegunAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         string step,
         CancellationToken cancellationToken
     ) =>
@@ -75,7 +75,7 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
             .ToHashSet();
 
     /// <summary>Records where the candidate of a recovery without GTIDs stands.</summary>
-    public Task RecordPlaceAsync(FencingToken ticket, PositionEquivalence place, CancellationToken cancellationToken)
+    public Task RecordPlaceAsync(EpochTicket ticket, PositionEquivalence place, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
         var message =
@@ -91,7 +91,7 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
 
     /// <summary>Records a step that has ended, and whose error stops nothing.</summary>
     public Task RecordAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         string step,
         InstanceKey target,
         string message,
@@ -108,7 +108,7 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
 
     /// <summary>Runs a step and records it; what it throws is recorded and thrown on.</summary>
     public async Task StepAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         string step,
         InstanceKey? target,
         string message,
@@ -141,7 +141,7 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
                 Error = exception.Message,
                 MayHaveHappened =
                     exception
-                        is not RecoverySupersededException
+                        is not RecoveryStoppedException
                             and not InstanceOperationException { MayStillHappen: false },
             };
             throw;

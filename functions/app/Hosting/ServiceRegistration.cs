@@ -30,7 +30,7 @@ using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.Recovery.Repair;
 using Ham4Db.Functions.Recovery.Replicas;
-using Ham4Db.Functions.Recovery.Takeover;
+using Ham4Db.Functions.Recovery.Switchovers;
 using Ham4Db.Functions.Retention;
 using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.State.Managers;
@@ -81,7 +81,7 @@ public static class ServiceRegistration
         )
         {
             Control = new AgentControl(
-                OpenGaussAgent.Protocol.Engine.Mysql,
+                Agent.Protocol.Engine.Mysql,
                 provider.GetRequiredService<AgentClient>(),
                 provider.GetRequiredService<IAgentDirectory>()
             ),
@@ -96,7 +96,7 @@ public static class ServiceRegistration
             provider.GetRequiredService<ILogger<PostgreSqlEngine>>(),
             provider.GetRequiredService<PostgreSqlSetBack>(),
             new AgentControl(
-                OpenGaussAgent.Protocol.Engine.Postgresql,
+                Agent.Protocol.Engine.Postgresql,
                 provider.GetRequiredService<AgentClient>(),
                 provider.GetRequiredService<IAgentDirectory>()
             )
@@ -162,7 +162,7 @@ public static class ServiceRegistration
         services.TryAddSingleton<PortCheck>();
         services.AddHostedService<ManagerExitWatch>();
         services.AddSingleton<RecoveryTimeline>();
-        services.AddSingleton<FencedSessionFactory>();
+        services.AddSingleton<EpochSessionFactory>();
         services.AddSingleton<SupersededSessions>();
         services.AddSingleton<PrimaryLock>();
         services.AddSingleton<WriteFence>();

@@ -30,10 +30,10 @@ public sealed class ServerComparison(EngineRegistry engines, Random random)
         try
         {
             var name = $"ham4db.same.{random.NewId()}";
-            await using var first = await engines.For(one.Key).OpenUnfencedAsync(one.Key, Timeout, cancellationToken);
+            await using var first = await engines.For(one.Key).OpenUncheckedAsync(one.Key, Timeout, cancellationToken);
             await using var second = await engines
                 .For(other.Key)
-                .OpenUnfencedAsync(other.Key, Timeout, cancellationToken);
+                .OpenUncheckedAsync(other.Key, Timeout, cancellationToken);
             return await first.TryLockAsync(name, TimeSpan.Zero, cancellationToken)
                 && !await second.TryLockAsync(name, TimeSpan.Zero, cancellationToken);
         }

@@ -26,7 +26,7 @@ internal sealed class JobSwitchover(
         if (accepted is null)
         {
             var cluster = await lookup.FindClusterAsync(job.ClusterId, engine: null, cancellationToken);
-            accepted = await recoveries.TakeOverAsync(
+            accepted = await recoveries.SwitchOverAsync(
                 cluster,
                 to,
                 isAutomatic: true,

@@ -72,9 +72,9 @@ public sealed class PseudoGtidInjector(
         {
             await using var session = await engines
                 .For(primary.Key)
-                .OpenUnfencedAsync(primary.Key, ConnectTimeout, cancellationToken);
+                .OpenUncheckedAsync(primary.Key, ConnectTimeout, cancellationToken);
             // The holder of the lock may be about to demote this primary.
-            if (!await session.TryLockAsync(FencingToken.LockNameOf(cluster.Id), TimeSpan.Zero, cancellationToken))
+            if (!await session.TryLockAsync(EpochTicket.LockNameOf(cluster.Id), TimeSpan.Zero, cancellationToken))
             {
                 return;
             }

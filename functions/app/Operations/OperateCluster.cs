@@ -28,7 +28,7 @@ public static class OperateCluster
             return new OperationOutcome { Errors = [opened.Reason], IsConflict = true };
         }
 
-        var input = new OperationStepInput(new FencingToken(order.Request.ClusterId, order.Uid, opened.Epoch), order);
+        var input = new OperationStepInput(new EpochTicket(order.Request.ClusterId, order.Uid, opened.Epoch), order);
         var outcome = await OperateAsync(context, input, opened.AsksFirst);
         if (opened.RunsPostHooks && outcome.Status is OperationStatus.Succeeded or OperationStatus.PartlySucceeded)
         {

@@ -18,7 +18,7 @@ public sealed class OperationPlanning(
     /// <summary>The plan of now; it changes nothing.</summary>
     public async Task<OperationPlan> PlanAsync(OperationRequest request, CancellationToken cancellationToken)
     {
-        var topology = await reader.ProbeAsync(request.ClusterId, Evidence.Patient, dead: null, cancellationToken);
+        var topology = await reader.ProbeAsync(request.ClusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
         var policy = Policies.ForOperation(options, topology, request) with
         {
             Equivalences = await store.Equivalences.ListAsync(request.ClusterId, cancellationToken),

@@ -39,7 +39,7 @@ public sealed class OperationPrechecks(EngineRegistry engines)
     {
         try
         {
-            await using var session = await engines.For(key).OpenUnfencedAsync(key, ConnectTimeout, cancellationToken);
+            await using var session = await engines.For(key).OpenUncheckedAsync(key, ConnectTimeout, cancellationToken);
             return await session.Binlog.WhyNotCloneAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
@@ -52,7 +52,7 @@ public sealed class OperationPrechecks(EngineRegistry engines)
     {
         try
         {
-            await using var session = await engines.For(key).OpenUnfencedAsync(key, ConnectTimeout, cancellationToken);
+            await using var session = await engines.For(key).OpenUncheckedAsync(key, ConnectTimeout, cancellationToken);
             return await session.Binlog.FindFailedTransactionAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)

@@ -12,7 +12,7 @@ namespace Ham4Db.Functions.Operations;
 /// charge nothing more is changed at all.
 /// </summary>
 internal sealed class PlanRun(
-    FencingToken ticket,
+    EpochTicket ticket,
     OperationPlan plan,
     StepExecutor executor,
     int concurrency,
@@ -99,7 +99,7 @@ internal sealed class PlanRun(
             _begun[step.Target] = true;
             await executor.RunAsync(ticket, step, cancellationToken);
         }
-        catch (RecoverySupersededException exception)
+        catch (RecoveryStoppedException exception)
         {
             // Somebody may hold one server's lock alone: then the step has failed, and what was begun is still ours to clean up.
             if (await executor.IsInChargeAsync(ticket, cancellationToken))

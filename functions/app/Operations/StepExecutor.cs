@@ -12,7 +12,7 @@ namespace Ham4Db.Functions.Operations;
 
 /// <summary>Does one step behind the guard and records it. While it takes its time the right to do so is checked again and again: a recovery must not wait for the step's lock.</summary>
 public sealed class StepExecutor(
-    FencedSessionFactory guard,
+    EpochSessionFactory guard,
     EngineRegistry engines,
     FleetStore store,
     TimeProvider time,
@@ -27,7 +27,7 @@ public sealed class StepExecutor(
 
     /// <summary>Runs a step.</summary>
     /// <exception cref="RecoverySupersededException">Another operator is in charge.</exception>
-    public async Task RunAsync(FencingToken ticket, OperationStep step, CancellationToken cancellationToken)
+    public async Task RunAsync(EpochTicket ticket, OperationStep step, CancellationToken cancellationToken)
     {
         if (step.Action == StepAction.Control)
         {
@@ -69,7 +69,7 @@ public sealed class StepExecutor(
     }
 
     // Outside a protected cluster, the operator may have no replica left and wants commits that do not wait.
-    private static async Task GrantAsync(FencedSession target, CancellationToken cancellationToken)
+    private static async Task GrantAsync(EpochSession target, CancellationToken cancellationToken)
     {
         var state = await target.EnsureInChargeAsync(cancellationToken);
         var isProtected = state.Term is { IsProtected: true } term && term.Key == target.Key;
@@ -87,35 +87,35 @@ public sealed class StepExecutor(
         await _actions[run.Step.Action].RunAsync(run, cancellationToken);
     }
 
-    private async Task ControlAsync(FencingToken ticket, OperationStep step, CancellationToken cancellationToken)
+    private async Task ControlAsync(EpochTicket ticket, OperationStep step, CancellationToken cancellationToken)
     {
-        await FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+        await EpochSession.EnsureInChargeAsync(store, ticket, cancellationToken);
         await WhileInChargeAsync(ticket, stop => control.RunAsync(ticket, step, stop), cancellationToken);
     }
 
     /// <summary>Whether the operation still has the right to change the cluster.</summary>
-    public async Task<bool> IsInChargeAsync(FencingToken ticket, CancellationToken cancellationToken)
+    public async Task<bool> IsInChargeAsync(EpochTicket ticket, CancellationToken cancellationToken)
     {
         try
         {
-            await FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+            await EpochSession.EnsureInChargeAsync(store, ticket, cancellationToken);
             return true;
         }
-        catch (RecoverySupersededException)
+        catch (RecoveryStoppedException)
         {
             return false;
         }
     }
 
     /// <summary>The user who canceled the operation; null if none has.</summary>
-    public async Task<OperationCancel?> FindCancelAsync(FencingToken ticket, CancellationToken cancellationToken) =>
+    public async Task<OperationCancel?> FindCancelAsync(EpochTicket ticket, CancellationToken cancellationToken) =>
         (await store.States.GetAsync(ticket.ClusterId, cancellationToken)).ActiveOperation is { } active
         && active.Uid == ticket.Uid
             ? active.Cancel
             : null;
 
     private async Task WhileInChargeAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         Func<CancellationToken, Task> run,
         CancellationToken cancellationToken
     )
@@ -126,7 +126,7 @@ public sealed class StepExecutor(
         {
             while (await Task.WhenAny(running, Task.Delay(CheckInterval, time, stop.Token)) != running)
             {
-                await FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+                await EpochSession.EnsureInChargeAsync(store, ticket, cancellationToken);
             }
         }
         catch

@@ -9,7 +9,7 @@ namespace Ham4Db.Functions.Operations;
 /// <param name="Step">The step.</param>
 /// <param name="Session">The session on its target, which holds the cluster's lock there.</param>
 /// <param name="Engines">Other instances, for reading.</param>
-public sealed record StepRun(FencingToken Ticket, OperationStep Step, IInstanceSession Session, EngineRegistry Engines)
+public sealed record StepRun(EpochTicket Ticket, OperationStep Step, IInstanceSession Session, EngineRegistry Engines)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ApplyTimeout = TimeSpan.FromSeconds(120);

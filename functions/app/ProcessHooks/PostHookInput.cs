@@ -6,4 +6,4 @@ namespace Ham4Db.Functions.ProcessHooks;
 /// <param name="Ticket">The recovery.</param>
 /// <param name="Outcome">What it has achieved.</param>
 /// <param name="IsFinal">False if the old primary of a switchover has yet to rejoin.</param>
-public sealed record PostHookInput(FencingToken Ticket, RecoveryOutcome Outcome, bool IsFinal);
+public sealed record PostHookInput(EpochTicket Ticket, RecoveryOutcome Outcome, bool IsFinal);

@@ -12,7 +12,7 @@ namespace Ham4Db.Functions.ProcessHooks;
 public sealed class RecordedHooks(HookSequence sequence, HookShell shell, FleetStore store, TimeProvider time)
 {
     /// <summary>Runs the commands of an event that have not run yet, and reports the failures of all.</summary>
-    internal async Task<HookReport> RunAsync(HookEvent hook, FencingToken ticket, CancellationToken cancellationToken)
+    internal async Task<HookReport> RunAsync(HookEvent hook, EpochTicket ticket, CancellationToken cancellationToken)
     {
         var earlier = await store.Steps.ListAsync(ticket.Uid, cancellationToken);
         return await sequence.RunAsync(
@@ -25,7 +25,7 @@ public sealed class RecordedHooks(HookSequence sequence, HookShell shell, FleetS
     private async Task<Task<HookResult>> StartAsync(
         HookCommand command,
         HookEvent hook,
-        FencingToken ticket,
+        EpochTicket ticket,
         List<RecoveryStepRecord> earlier,
         CancellationToken cancellationToken
     )

@@ -33,12 +33,12 @@ public sealed class PseudoGtidMatching(EngineRegistry engines, TimeProvider time
     /// <exception cref="InstanceOperationException">There is no such place; the message says what is missing.</exception>
     /// <exception cref="InstanceUnreachableException">One of them does not answer.</exception>
     public async Task<PseudoGtidMatch> MatchAsync(
-        IUnfencedSession replica,
+        IUncheckedSession replica,
         InstanceKey source,
         CancellationToken cancellationToken
     )
     {
-        await using var other = await engines.For(source).OpenUnfencedAsync(source, ConnectTimeout, cancellationToken);
+        await using var other = await engines.For(source).OpenUncheckedAsync(source, ConnectTimeout, cancellationToken);
         var end = time.GetSteadyNow() + TimeSpan.FromSeconds(options.ReasonableMaintenanceReplicationLagSeconds);
         while (true)
         {
@@ -64,7 +64,7 @@ public sealed class PseudoGtidMatching(EngineRegistry engines, TimeProvider time
     public async Task<PseudoGtidEntry?> FindLastAsync(InstanceKey key, CancellationToken cancellationToken)
     {
         var rules = Rules;
-        await using var session = await engines.For(key).OpenUnfencedAsync(key, ConnectTimeout, cancellationToken);
+        await using var session = await engines.For(key).OpenUncheckedAsync(key, ConnectTimeout, cancellationToken);
         var snapshot = await session.ProbeAsync(cancellationToken);
         var found = snapshot.BinlogPosition.IsEmpty ? null : await FindAsync(LogKind.Binary, snapshot.BinlogPosition);
         return found
@@ -80,8 +80,8 @@ public sealed class PseudoGtidMatching(EngineRegistry engines, TimeProvider time
 
     // A replica that does not log what it applies still has its relay log, and so does one whose binary log was reset.
     private async Task<PseudoGtidMatch> MatchOnceAsync(
-        IUnfencedSession replica,
-        IUnfencedSession source,
+        IUncheckedSession replica,
+        IUncheckedSession source,
         CancellationToken cancellationToken
     )
     {

@@ -1,3 +1,4 @@
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
@@ -7,7 +8,6 @@ using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Functions.Rebuilding;
 
@@ -33,8 +33,8 @@ public sealed class RebuildPlanning(
     {
         var key = request.Instance;
         var state = await store.States.GetAsync(clusterId, cancellationToken);
-        var server = (await engines.For(key).ProbeAsync(key, Evidence.Patient, cancellationToken)).Snapshot;
-        var topology = await reader.ProbeAsync(clusterId, Evidence.Patient, dead: null, cancellationToken);
+        var server = (await engines.For(key).ProbeAsync(key, ProbeTimeouts.Patient, cancellationToken)).Snapshot;
+        var topology = await reader.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
         var plan = new RebuildPlan(key)
         {
             Refusals =
@@ -409,7 +409,7 @@ public sealed class RebuildPlanning(
         {
             await using var session = await engines
                 .For(donor.Key)
-                .OpenUnfencedAsync(donor.Key, Evidence.Patient, cancellationToken);
+                .OpenUncheckedAsync(donor.Key, ProbeTimeouts.Patient, cancellationToken);
             if (await session.Binlog.WhyNotCloneAsync(cancellationToken) is { } reason)
             {
                 throw new InstanceOperationException($"{reason}.");

@@ -1,3 +1,4 @@
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
@@ -8,8 +9,7 @@ using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Ham4Db.Agent.Protocol.Action;
 
 namespace Ham4Db.Functions.Rebuilding;
 
@@ -268,7 +268,7 @@ public sealed class RebuildStep(
         {
             return Canceled(rebuild);
         }
-        var topology = await reader.ProbeAsync(clusterId, Evidence.Patient, dead: null, cancellationToken);
+        var topology = await reader.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
         var reasons = await planning.WhyUnsafeAsync(topology, rebuild.Request.Instance, cancellationToken);
         var state = await store.States.GetAsync(clusterId, cancellationToken);
         return RebuildTransitions.HasSamePrimary(state, rebuild) && topology.Primary?.Key == rebuild.Primary

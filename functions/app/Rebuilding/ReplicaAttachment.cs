@@ -18,7 +18,7 @@ public sealed class ReplicaAttachment(
     EngineRegistry engines,
     ReplicationCredentialSource credentials,
     Discovery discovery,
-    FencedSessionFactory sessions,
+    EpochSessionFactory sessions,
     TimeProvider time
 )
 {
@@ -48,7 +48,7 @@ public sealed class ReplicaAttachment(
     {
         var key = rebuild.Request.Instance;
         var server = await ProbeAsync(key, cancellationToken);
-        var topology = await reader.ProbeAsync(clusterId, Evidence.Patient, dead: null, cancellationToken);
+        var topology = await reader.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
         if (RebuildRules.WorkingPrimary(topology)?.Snapshot is not { } primary || primary.Key == key)
         {
             return rebuild with { Progress = "waiting for a primary" };

@@ -65,14 +65,14 @@ public sealed class LostAcknowledgments(
     {
         await using var session = await engines
             .For(primary)
-            .OpenUnfencedAsync(primary, Evidence.Patient, cancellationToken);
+            .OpenUncheckedAsync(primary, ProbeTimeouts.Patient, cancellationToken);
         var commit = await session.FindWaitingCommitAsync(cancellationToken);
         if (commit is null)
         {
             return;
         }
 
-        var topology = await reader.ProbeAsync(cluster.Id, Evidence.Patient, dead: primary, cancellationToken);
+        var topology = await reader.ProbeAsync(cluster.Id, ProbeTimeouts.Patient, dead: primary, cancellationToken);
         var holder = topology.ReplicasOf(primary).FirstOrDefault(replica => HasReceived(replica, commit));
         if (holder is null)
         {

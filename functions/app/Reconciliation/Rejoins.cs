@@ -44,7 +44,7 @@ public sealed class Rejoins(
             return;
         }
 
-        var ticket = new FencingToken(cluster.Id, uid, cluster.State.Epoch);
+        var ticket = new EpochTicket(cluster.Id, uid, cluster.State.Epoch);
         var isRepeated = _attempts.GetValueOrDefault(member.Key) == uid;
         var isStarted = await starts.StartAsync(
             RejoinInstance.InstanceId(cluster.Id, member.Key, cluster.State.Generation),

@@ -3,7 +3,7 @@ using Ham4Db.Core.Ports;
 namespace Ham4Db.Functions.Recovery;
 
 /// <summary>Sessions on replicas, over which it is read what they have heard of their source. One that does not tell in time is left out.</summary>
-public sealed class ReceiverWatch(IReadOnlyList<IUnfencedSession> sessions, TimeProvider time) : IAsyncDisposable
+public sealed class ReceiverWatch(IReadOnlyList<IUncheckedSession> sessions, TimeProvider time) : IAsyncDisposable
 {
     /// <summary>How long a replica is waited for.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
@@ -16,9 +16,9 @@ public sealed class ReceiverWatch(IReadOnlyList<IUnfencedSession> sessions, Time
         CancellationToken cancellationToken
     ) =>
         new(
-            await CollectAsync<InstanceKey, IUnfencedSession>(
+            await CollectAsync<InstanceKey, IUncheckedSession>(
                 replicas,
-                async (key, ending) => await engines.For(key).OpenUnfencedAsync(key, Timeout, ending),
+                async (key, ending) => await engines.For(key).OpenUncheckedAsync(key, Timeout, ending),
                 time,
                 cancellationToken
             ),

@@ -30,7 +30,7 @@ public static class RecoverCluster
             return new RecoveryOutcome { Errors = [opened.Reason] };
         }
 
-        var input = new RecoveryStepInput(new FencingToken(request.ClusterId, uid, opened.Epoch), request);
+        var input = new RecoveryStepInput(new EpochTicket(request.ClusterId, uid, opened.Epoch), request);
         var run = new RecoveryRun(context, cluster);
         var outcome = await ExecuteAsync(run, input, opened);
         if (opened.RunsPostHooks)
@@ -58,7 +58,7 @@ public static class RecoverCluster
         // A takeover asks the webhooks later, when its successor is known.
         if (input.Request.Kind == RecoveryKind.PlannedTakeover)
         {
-            return await TakeOverAsync(run, input, outcome, opened);
+            return await SwitchOverAsync(run, input, outcome, opened);
         }
 
         if (opened is { AsksFirst: true, SoFar: null })
@@ -75,7 +75,7 @@ public static class RecoverCluster
             : await RepairAsync(run, input, outcome, opened);
     }
 
-    private static async Task<RecoveryOutcome> TakeOverAsync(
+    private static async Task<RecoveryOutcome> SwitchOverAsync(
         RecoveryRun run,
         RecoveryStepInput input,
         RecoveryOutcome outcome,
@@ -85,7 +85,7 @@ public static class RecoverCluster
         var step = input with { Plan = opened.SoFar?.Plan };
         if (step.Plan is null)
         {
-            var (result, prepared) = await run.StepAsync<PreparedRecovery>(DurableNames.PrepareTakeover, input);
+            var (result, prepared) = await run.StepAsync<PreparedRecovery>(DurableNames.PrepareSwitchover, input);
             if (result.IsDone && opened.AsksFirst)
             {
                 result = await run.AskAsync(input with { Plan = prepared!.Plan });
@@ -93,7 +93,7 @@ public static class RecoverCluster
 
             if (result.IsDone && opened.RunsPreHooks)
             {
-                (result, prepared) = await run.RunPreHooksAsync(DurableNames.PrepareTakeover, input, prepared!);
+                (result, prepared) = await run.RunPreHooksAsync(DurableNames.PrepareSwitchover, input, prepared!);
             }
 
             if (result.IsDone)

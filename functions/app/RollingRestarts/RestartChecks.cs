@@ -144,7 +144,7 @@ internal sealed class RestartChecks(
     /// <summary>Probes a cluster.</summary>
     public async Task<ClusterView> ProbeAsync(string clusterId, CancellationToken cancellationToken)
     {
-        var topology = await topologies.ProbeAsync(clusterId, Evidence.Patient, dead: null, cancellationToken);
+        var topology = await topologies.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
         var record = await lookup.FindClusterAsync(clusterId, engine: null, cancellationToken);
         var stored = await reader.ReadAsync(record, cancellationToken);
         var state = await store.States.GetAsync(clusterId, cancellationToken);

@@ -41,7 +41,7 @@ internal sealed class RestartDriver(
             await run.SaveAsync(now => now with { IsStepBegun = true });
             await RunStepAsync(run);
         }
-        catch (RecoverySupersededException)
+        catch (RecoveryStoppedException)
         {
             // The next call reads the record again.
             return true;
@@ -115,7 +115,7 @@ internal sealed class RestartDriver(
         if (accepted is null)
         {
             var view = await checks.ProbeAsync(run.Restart, run.Cancellation);
-            accepted = await recoveries.TakeOverAsync(
+            accepted = await recoveries.SwitchOverAsync(
                 view.Record,
                 designated: null,
                 isAutomatic: true,

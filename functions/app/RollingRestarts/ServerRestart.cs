@@ -134,7 +134,7 @@ internal sealed class ServerRestart(
     private async Task EnsureDownAsync(RestartRun run)
     {
         var key = run.Step.Instance;
-        var outcome = await engines.For(key).ProbeAsync(key, Evidence.Patient, run.Cancellation);
+        var outcome = await engines.For(key).ProbeAsync(key, ProbeTimeouts.Patient, run.Cancellation);
         if (outcome.Failure is not { Kind: ProbeFailureKind.Refused })
         {
             throw OperationException.Refused($"{key} is not known to be down, so the hook was not run.");

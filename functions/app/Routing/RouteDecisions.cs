@@ -17,7 +17,7 @@ public sealed class RouteDecisions(FleetStore store, HookEvents hooks, Ham4DbOpt
     /// <param name="onDecided">Gets the route before it is stored, because clients must not wait for the store.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public Task<ClusterRoute?> PromoteAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         RecoveryPlan plan,
         Action<ClusterRoute> onDecided,
         CancellationToken cancellationToken

@@ -35,7 +35,7 @@ public sealed class RouterHolds(
 
     /// <summary>Holds the routers that answer, and gives their open transactions a share of the budget to end.</summary>
     /// <returns>How much of the budget was used.</returns>
-    public async Task<TimeSpan> HoldAsync(FencingToken ticket, TimeSpan budget, CancellationToken cancellationToken)
+    public async Task<TimeSpan> HoldAsync(EpochTicket ticket, TimeSpan budget, CancellationToken cancellationToken)
     {
         var route = Router.AreConfigured(options)
             ? await store.Routes.FindAsync(ticket.ClusterId, cancellationToken)
@@ -46,7 +46,7 @@ public sealed class RouterHolds(
             return TimeSpan.Zero;
         }
 
-        await FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+        await EpochSession.EnsureInChargeAsync(store, ticket, cancellationToken);
         var held = await store.Routes.UpdateAsync(
             ticket.ClusterId,
             now =>
@@ -84,7 +84,7 @@ public sealed class RouterHolds(
 
     /// <summary>Ends the hold of this switchover, if it is still in force. It does not throw.</summary>
     /// <returns>A task that ends when the routers were told, or have had a second for it.</returns>
-    public async Task ReleaseAsync(FencingToken ticket)
+    public async Task ReleaseAsync(EpochTicket ticket)
     {
         var releasing = ReleaseAsync(ticket, route => route.Hold is not null && route.Epoch <= ticket.Epoch);
         if (_held.TryRemove(ticket.Uid, out var routers))
@@ -115,7 +115,7 @@ public sealed class RouterHolds(
     }
 
     /// <returns>False if the store did not take the release.</returns>
-    private async Task<bool> ReleaseAsync(FencingToken ticket, Func<ClusterRoute, bool> isDue)
+    private async Task<bool> ReleaseAsync(EpochTicket ticket, Func<ClusterRoute, bool> isDue)
     {
         try
         {
@@ -143,13 +143,13 @@ public sealed class RouterHolds(
     }
 
     // A promotion cannot be withdrawn and may exceed the budget. The hold may not.
-    private async Task ExpireAsync(FencingToken ticket, TimeSpan left)
+    private async Task ExpireAsync(EpochTicket ticket, TimeSpan left)
     {
         await Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero, time);
         await ReleaseAsync(ticket);
     }
 
-    private async Task<IRouterSession?> TryOpenAsync(Router router, FencingToken ticket, InstanceKey primary)
+    private async Task<IRouterSession?> TryOpenAsync(Router router, EpochTicket ticket, InstanceKey primary)
     {
         using var deadline = new CancellationTokenSource(ConnectTimeout, time);
         var started = time.GetUtcNow();
@@ -174,7 +174,7 @@ public sealed class RouterHolds(
     private async Task HoldOneAsync(
         Router router,
         IRouterSession session,
-        FencingToken ticket,
+        EpochTicket ticket,
         ClusterRoute held,
         TimeSpan limit
     )

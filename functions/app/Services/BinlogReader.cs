@@ -23,7 +23,7 @@ internal sealed class BinlogReader(EngineRegistry engines)
         CancellationToken cancellationToken
     )
     {
-        await using var session = await engines.For(key).OpenUnfencedAsync(key, ConnectTimeout, cancellationToken);
+        await using var session = await engines.For(key).OpenUncheckedAsync(key, ConnectTimeout, cancellationToken);
         return await LocateAsync(session, search, cancellationToken);
     }
 
@@ -36,7 +36,7 @@ internal sealed class BinlogReader(EngineRegistry engines)
         CancellationToken cancellationToken
     )
     {
-        await using var session = await engines.For(key).OpenUnfencedAsync(key, ConnectTimeout, cancellationToken);
+        await using var session = await engines.For(key).OpenUncheckedAsync(key, ConnectTimeout, cancellationToken);
         var files = await LocateAsync(session, search, cancellationToken);
         List<BinlogTransaction> found = [];
         var left = MostEvents;
@@ -79,7 +79,7 @@ internal sealed class BinlogReader(EngineRegistry engines)
     }
 
     private static async Task<IReadOnlyList<string>> LocateAsync(
-        IUnfencedSession session,
+        IUncheckedSession session,
         TransactionSearch search,
         CancellationToken cancellationToken
     )

@@ -67,7 +67,7 @@ internal sealed class Recoveries(
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>What is to be asked for.</returns>
     /// <exception cref="OperationException">It is not to be attempted; the message says why.</exception>
-    public async Task<AcceptedOperation> TakeOverAsync(
+    public async Task<AcceptedOperation> SwitchOverAsync(
         ClusterRecord cluster,
         InstanceKey? designated,
         bool isAutomatic,

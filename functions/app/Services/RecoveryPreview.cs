@@ -66,7 +66,7 @@ internal static class RecoveryPreview
     {
         EnsureMember(view, designated);
         var policy = view.Rules.Recovery with { Unroutable = view.Record.Unroutable };
-        return RecoveryPlanner.PlanTakeover(view.Topology, policy, designated, choose: true);
+        return RecoveryPlanner.PlanSwitchover(view.Topology, policy, designated, choose: true);
     }
 
     /// <summary>Throws if an instance is named that is not one of the cluster.</summary>

@@ -20,7 +20,7 @@ internal sealed class SiteChanges(Recoveries recoveries, TopologyReader topologi
     )
     {
         EnsureStandby(await topologies.ReadAsync(cluster.ClusterId, cancellationToken), site);
-        var wanted = await recoveries.TakeOverAsync(
+        var wanted = await recoveries.SwitchOverAsync(
             cluster,
             designated: null,
             isAutomatic: true,
@@ -42,7 +42,7 @@ internal sealed class SiteChanges(Recoveries recoveries, TopologyReader topologi
         EnsureStandby(await topologies.ReadAsync(cluster.ClusterId, cancellationToken), site);
         var wanted = await recoveries.ForceAsync(cluster, designated: null, caller, cancellationToken);
         var primary = wanted.Recovery!.Primary;
-        var ping = await engines.For(primary).PingAsync(primary, Evidence.Patient, cancellationToken);
+        var ping = await engines.For(primary).PingAsync(primary, ProbeTimeouts.Patient, cancellationToken);
         return ping.IsAlive
             ? throw OperationException.Refused(
                 $"The primary {primary} responds, so nothing has to be lost. Run 'ham4db site switch {site} {cluster.ClusterId}'."

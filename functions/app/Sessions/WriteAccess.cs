@@ -10,7 +10,7 @@ internal static class WriteAccess
     /// <param name="grant">What must hold before the first commit.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="InstanceOperationException">The server refuses, or the locks were lost.</exception>
-    public static Task GrantAsync(FencedSession server, WriteGrant grant, CancellationToken cancellationToken) =>
+    public static Task GrantAsync(EpochSession server, WriteGrant grant, CancellationToken cancellationToken) =>
         server.FollowUpAsync(session => GrantAsync(session, grant, cancellationToken), cancellationToken);
 
     /// <summary>Makes a server read-only.</summary>

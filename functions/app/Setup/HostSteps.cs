@@ -1,3 +1,4 @@
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration.Joining;
@@ -5,7 +6,6 @@ using Ham4Db.Functions.Rebuilding;
 using Ham4Db.Functions.Services;
 using Ham4Db.Functions.State.Setup;
 using Ham4Db.Functions.Store;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Functions.Setup;
 

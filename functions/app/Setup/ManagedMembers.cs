@@ -20,7 +20,7 @@ internal sealed class ManagedMembers(FleetStore store, TopologyReader topologies
             .FirstOrDefault(found => found is not null);
         return entry is null
             ? null
-            : await topologies.ProbeAsync(entry.ClusterId, Evidence.Patient, dead: null, cancellationToken);
+            : await topologies.ProbeAsync(entry.ClusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
     }
 
     /// <exception cref="OperationException">The cluster has no writable primary on a joined host.</exception>

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Functions.State.Setup;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Functions.Setup;
 

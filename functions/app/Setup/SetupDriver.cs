@@ -45,7 +45,7 @@ internal sealed class SetupDriver(
                 new(cluster, settings, new Caller(cluster.Run.Actor, client), store, cancellationToken)
             );
         }
-        catch (Exception exception) when (exception is RecoverySupersededException or StoreUnavailableException)
+        catch (Exception exception) when (exception is RecoveryStoppedException or StoreUnavailableException)
         {
             return PauseSeconds;
         }
@@ -76,8 +76,7 @@ internal sealed class SetupDriver(
             return PauseSeconds;
         }
         catch (Exception exception)
-            when (exception
-                    is not (OperationCanceledException or StoreUnavailableException or RecoverySupersededException)
+            when (exception is not (OperationCanceledException or StoreUnavailableException or RecoveryStoppedException)
             )
         {
             await attempt.SaveRunAsync(run => Touch(run, exception.Message) with { State = SetupState.Failed });

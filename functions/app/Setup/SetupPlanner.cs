@@ -1,11 +1,11 @@
 using System.Text.RegularExpressions;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.State.Setup;
 using Ham4Db.Functions.Store;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Functions.Setup;
 

@@ -30,7 +30,7 @@ public sealed class ApprovalWebhooks(
     private static readonly TimeSpan FailoverPatience = TimeSpan.FromSeconds(2);
 
     /// <summary>Asks. Done twice, the same id is sent twice.</summary>
-    public async Task<ApprovalResult> AskAsync(HookEvent hook, FencingToken ticket, CancellationToken cancellationToken)
+    public async Task<ApprovalResult> AskAsync(HookEvent hook, EpochTicket ticket, CancellationToken cancellationToken)
     {
         var refusals = await Task.WhenAll(
             hooks.EndpointsOf(hook).Select(endpoint => AskAsync(endpoint, hook, ticket, cancellationToken))
@@ -41,7 +41,7 @@ public sealed class ApprovalWebhooks(
     private async Task<string?> AskAsync(
         WebhookEndpoint endpoint,
         HookEvent hook,
-        FencingToken ticket,
+        EpochTicket ticket,
         CancellationToken cancellationToken
     )
     {

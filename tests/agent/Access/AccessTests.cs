@@ -1,12 +1,12 @@
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Protocol.Original;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Protocol.Original;
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Topologies;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Access;
+namespace Ham4Db.Agent.Tests.Access;
 
 public sealed class AccessTests : IDisposable
 {
@@ -283,7 +283,7 @@ public sealed class AccessTests : IDisposable
     {
         using var first = new TestCertificates();
         using var renewed = new TestCertificates();
-        var access = new Ham4Db.OpenGaussAgent.Configuration.AccessOptions
+        var access = new Ham4Db.Agent.Configuration.AccessOptions
         {
             CertificateFile = first.PathOf("agent"),
             KeyFile = first.KeyOf("agent"),

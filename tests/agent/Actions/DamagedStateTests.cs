@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Actions;
+namespace Ham4Db.Agent.Tests.Actions;
 
 public sealed class DamagedStateTests : IDisposable
 {

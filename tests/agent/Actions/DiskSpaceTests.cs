@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Instances;
 using Ham4Db.Topologies;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Actions;
+namespace Ham4Db.Agent.Tests.Actions;
 
 public sealed class DiskSpaceTests
 {

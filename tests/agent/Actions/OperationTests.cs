@@ -1,9 +1,9 @@
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Tests.Support;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Tests.Support;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Actions;
+namespace Ham4Db.Agent.Tests.Actions;
 
 public sealed class OperationTests : IDisposable
 {

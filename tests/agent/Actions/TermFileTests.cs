@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Tests.Support;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Actions;
+namespace Ham4Db.Agent.Tests.Actions;
 
 public sealed class TermFileTests : IDisposable
 {

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Commands;
+using Ham4Db.Agent.Commands;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Commands;
+namespace Ham4Db.Agent.Tests.Commands;
 
 public sealed class CommandRunnerTests
 {

@@ -1,11 +1,11 @@
 using System.Diagnostics;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.MySql;
-using Ham4Db.OpenGaussAgent.PostgreSql;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.MySql;
+using Ham4Db.Agent.PostgreSql;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Configuration;
+namespace Ham4Db.Agent.Tests.Configuration;
 
 /// <summary>Mistakes in the setup of a database host.</summary>
 public sealed class HostSetupTests : IDisposable

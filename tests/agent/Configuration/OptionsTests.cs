@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Configuration;
+using Ham4Db.Agent.Configuration;
 using Microsoft.Extensions.Configuration;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Configuration;
+namespace Ham4Db.Agent.Tests.Configuration;
 
 public sealed class OptionsTests
 {

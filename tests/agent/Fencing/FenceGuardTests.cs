@@ -1,10 +1,10 @@
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Tests.Support;
 using Microsoft.Extensions.Hosting;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Fencing;
+namespace Ham4Db.Agent.Tests.Fencing;
 
 /// <summary>A fenced instance that runs.</summary>
 public sealed class FenceGuardTests

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Fencing;
+using Ham4Db.Agent.Fencing;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Fencing;
+namespace Ham4Db.Agent.Tests.Fencing;
 
 public sealed class FencingDecisionTests
 {

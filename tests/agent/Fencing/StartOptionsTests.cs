@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.MySql;
+using Ham4Db.Agent.MySql;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Fencing;
+namespace Ham4Db.Agent.Tests.Fencing;
 
 public sealed class StartOptionsTests : IDisposable
 {

@@ -2,16 +2,16 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
-using Ham4Db.OpenGaussAgent.Actions;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Fencing;
+namespace Ham4Db.Agent.Tests.Fencing;
 
 /// <summary>A socket stands in for systemd, and a FIFO for the device.</summary>
 public sealed class WatchdogTests

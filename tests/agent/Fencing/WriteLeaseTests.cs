@@ -1,8 +1,8 @@
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Instances;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Instances;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Fencing;
+namespace Ham4Db.Agent.Tests.Fencing;
 
 public sealed class WriteLeaseTests
 {

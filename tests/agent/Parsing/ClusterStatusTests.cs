@@ -1,7 +1,7 @@
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Parsing;
+namespace Ham4Db.Agent.Tests.Parsing;
 
 public sealed class ClusterStatusTests
 {

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.OpenGauss;
+using Ham4Db.Agent.OpenGauss;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Parsing;
+namespace Ham4Db.Agent.Tests.Parsing;
 
 /// <summary>Releases as their catalogues have them.</summary>
 public sealed class DialectTests

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Parsing;
+namespace Ham4Db.Agent.Tests.Parsing;
 
 /// <summary>A million outputs that were damaged at random: nothing crashes or hangs, and nothing is called healthy that does not say so itself.</summary>
 public sealed partial class FuzzTests

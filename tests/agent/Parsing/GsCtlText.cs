@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Parsing;
+namespace Ham4Db.Agent.Tests.Parsing;
 
 /// <summary>Renders what gs_ctl query prints, in each of its styles.</summary>
 internal sealed record GsCtlText

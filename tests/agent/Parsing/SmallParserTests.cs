@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Parsing;
+using Ham4Db.Agent.Parsing;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Parsing;
+namespace Ham4Db.Agent.Tests.Parsing;
 
 public sealed class SmallParserTests
 {

@@ -1,6 +1,6 @@
-using Ham4Db.OpenGaussAgent.Parsing;
+using Ham4Db.Agent.Parsing;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Parsing;
+namespace Ham4Db.Agent.Tests.Parsing;
 
 /// <summary>What pg_waldump prints, as PostgreSQL 15 does.</summary>
 public sealed class WalDumpTests

@@ -1,14 +1,14 @@
 using System.Text.Json.Nodes;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Restarting;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Restarting;
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.Extensions.Hosting;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Real;
+namespace Ham4Db.Agent.Tests.Real;
 
 public sealed class CrashRestartTests
 {

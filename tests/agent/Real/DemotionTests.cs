@@ -1,13 +1,13 @@
 using System.Diagnostics;
 using Grpc.Core;
-using Ham4Db.OpenGaussAgent.Commands;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Topologies.PostgreSql;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Real;
+namespace Ham4Db.Agent.Tests.Real;
 
 /// <summary>The clean shutdown of a PostgreSQL primary, its fence, and their undo.</summary>
 public sealed class DemotionTests

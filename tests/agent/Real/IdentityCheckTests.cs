@@ -1,12 +1,12 @@
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.OpenGauss;
 using Ham4Db.Topologies.PostgreSql;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Real;
+namespace Ham4Db.Agent.Tests.Real;
 
 /// <summary>The agent itself refuses to replace a directory that may be another server's, whatever the manager has planned.</summary>
 public sealed class IdentityCheckTests

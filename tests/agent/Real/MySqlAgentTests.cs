@@ -1,13 +1,13 @@
+using Ham4Db.Agent.MySql;
+using Ham4Db.Agent.Tests.Registration;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Common;
-using Ham4Db.OpenGaussAgent.MySql;
-using Ham4Db.OpenGaussAgent.Tests.Registration;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.Extensions.DependencyInjection;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Real;
+namespace Ham4Db.Agent.Tests.Real;
 
 public sealed class MySqlAgentTests
 {

@@ -1,13 +1,13 @@
 using System.Text.RegularExpressions;
-using Ham4Db.OpenGaussAgent.Parsing;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.OpenGauss;
 using Ham4Db.Topologies.PostgreSql;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Real;
+namespace Ham4Db.Agent.Tests.Real;
 
 /// <summary>What openGauss 6.0.2 was seen to do. The same tests pass on the stand-in and, with <c>HAM4DB_OPENGAUSS</c>, on real servers: that keeps the stand-in true.</summary>
 public sealed class OpenGaussFactTests

@@ -1,9 +1,9 @@
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Topologies.OpenGauss;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Real;
+namespace Ham4Db.Agent.Tests.Real;
 
 /// <summary>The agent beside the stand-in for openGauss.</summary>
 public sealed class OpenGaussStandInTests

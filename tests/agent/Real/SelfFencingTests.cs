@@ -1,11 +1,11 @@
-using Ham4Db.OpenGaussAgent.Fencing;
-using Ham4Db.OpenGaussAgent.Instances;
-using Ham4Db.OpenGaussAgent.PostgreSql;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.PostgreSql;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Topologies.PostgreSql;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Real;
+namespace Ham4Db.Agent.Tests.Real;
 
 public sealed class SelfFencingTests
 {

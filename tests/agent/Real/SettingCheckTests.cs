@@ -1,10 +1,10 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using Ham4Db.OpenGaussAgent.Tests.Registration;
+using Ham4Db.Agent.Tests.Registration;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Real;
+namespace Ham4Db.Agent.Tests.Real;
 
 public sealed class SettingCheckTests
 {

@@ -1,10 +1,10 @@
 using System.Diagnostics;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Topologies.PostgreSql;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Ham4Db.Agent.Protocol.Action;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Real;
+namespace Ham4Db.Agent.Tests.Real;
 
 /// <summary>A rejoined PostgreSQL server keeps what is its own.</summary>
 public sealed class WholeRejoinTests

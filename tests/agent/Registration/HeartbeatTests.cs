@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Ham4Db.OpenGaussAgent.Tests.Support;
+using Ham4Db.Agent.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Registration;
+namespace Ham4Db.Agent.Tests.Registration;
 
 /// <summary>Managers of both generations, which each know one way of registering, hear an agent that is to tell both ways.</summary>
 public sealed class HeartbeatTests : IDisposable

@@ -1,11 +1,11 @@
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.State.Agents;
-using Ham4Db.OpenGaussAgent.Tests.Support;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Registration;
+namespace Ham4Db.Agent.Tests.Registration;
 
 /// <summary>The agent's own process beside a real server registers with the real service.</summary>
 public sealed class ServiceTests

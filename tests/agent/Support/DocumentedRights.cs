@@ -1,4 +1,4 @@
-namespace Ham4Db.OpenGaussAgent.Tests.Support;
+namespace Ham4Db.Agent.Tests.Support;
 
 /// <summary>The account of the agent as the documentation makes it, word for word but its name: what it says must suffice.</summary>
 internal static class DocumentedRights

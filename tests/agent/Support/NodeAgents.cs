@@ -1,9 +1,9 @@
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Topologies.OpenGauss;
 using Ham4Db.Topologies.PostgreSql;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Support;
+namespace Ham4Db.Agent.Tests.Support;
 
 /// <summary>What an agent beside a node of a topology is configured as.</summary>
 internal static class NodeAgents

@@ -1,14 +1,14 @@
 using System.Diagnostics;
 using Grpc.Core;
 using Grpc.Net.Client;
-using Ham4Db.OpenGaussAgent.Configuration;
-using Ham4Db.OpenGaussAgent.Hosting;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Protocol.Original;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Hosting;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Protocol.Original;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Support;
+namespace Ham4Db.Agent.Tests.Support;
 
 /// <summary>An agent in this process, on ports that are free, with channels to it.</summary>
 internal sealed class RunningAgent : IAsyncDisposable

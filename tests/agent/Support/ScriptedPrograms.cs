@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Support;
+namespace Ham4Db.Agent.Tests.Support;
 
 /// <summary>A folder of programs named as openGauss's, which write down how they were called and answer what a test says.</summary>
 internal sealed class ScriptedPrograms : IDisposable

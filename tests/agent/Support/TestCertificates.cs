@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Support;
+namespace Ham4Db.Agent.Tests.Support;
 
 /// <summary>Two authorities of a test's own, with a certificate for an agent and some for callers, as PEM files.</summary>
 internal sealed class TestCertificates : IDisposable

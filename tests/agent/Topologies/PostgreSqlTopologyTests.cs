@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Ham4Db.Topologies.PostgreSql;
 
-namespace Ham4Db.OpenGaussAgent.Tests.Topologies;
+namespace Ham4Db.Agent.Tests.Topologies;
 
 public sealed class PostgreSqlTopologyTests
 {

@@ -49,7 +49,7 @@ public sealed class ForgetTransactionsStepTests
         var server = host.Fleet[keys[1]];
         server.IsReceiving = server.IsApplying = false;
         server.ExecutedGtidSet = $"{Origin}:1-100,{server.ServerId}:1-3";
-        var ticket = new FencingToken("c1", "uid", 1);
+        var ticket = new EpochTicket("c1", "uid", 1);
         var step = new OperationStep(1, StepAction.ForgetTransactions, keys[1], "Forget them.")
         {
             From = keys[0],

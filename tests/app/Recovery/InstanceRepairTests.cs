@@ -142,6 +142,6 @@ public sealed class InstanceRepairTests
             Kind = RecoveryKind.DuplicatePrimary,
             Primary = keys[0],
         };
-        return (keys, new RecoveryStepInput(new FencingToken(id, "r1", 1), request, plan));
+        return (keys, new RecoveryStepInput(new EpochTicket(id, "r1", 1), request, plan));
     }
 }

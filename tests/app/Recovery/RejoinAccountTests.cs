@@ -41,7 +41,7 @@ public sealed class RejoinAccountTests
 
         var report = await host.Service<RejoinOldPrimary>()
             .RejoinAsync(
-                new FencingToken(clusterId, "u", 1),
+                new EpochTicket(clusterId, "u", 1),
                 keys[0],
                 keys[1],
                 start: true,

@@ -51,7 +51,7 @@ public sealed class ReplayCheckTests
             OldPrimary = keys[0],
             Candidate = keys[1],
         };
-        var input = new RecoveryStepInput(new FencingToken("c", "1", 1), request) { Plan = plan };
+        var input = new RecoveryStepInput(new EpochTicket("c", "1", 1), request) { Plan = plan };
         var check = host.Service<ReplayCheck>();
 
         var refusal = await Record.ExceptionAsync(() =>

@@ -49,11 +49,11 @@ public sealed class StaleRejoinTests
         Assert.Contains("is no longer a primary", report.Problem, StringComparison.Ordinal);
     }
 
-    private static async Task<FencingToken> DemoteAsync(ApiHost host, InstanceKey key)
+    private static async Task<EpochTicket> DemoteAsync(ApiHost host, InstanceKey key)
     {
         var clusterId = (await host.Store.GetClusterIdAsync(key))!;
         var state = new ClusterState { Epoch = 1, Demoted = [new DemotedInstance { Key = key, RecoveryUid = "u" }] };
         Assert.True(await host.Store.States.TrySaveAsync(clusterId, state, null, ApiHost.Cancellation));
-        return new FencingToken(clusterId, "u", 1);
+        return new EpochTicket(clusterId, "u", 1);
     }
 }

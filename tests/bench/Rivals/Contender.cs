@@ -122,7 +122,7 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
         throw new InvalidOperationException("No manager is in charge.");
     }
 
-    public async Task TakeOverAsync(IDatabaseServer successor, CancellationToken cancellationToken)
+    public async Task SwitchOverAsync(IDatabaseServer successor, CancellationToken cancellationToken)
     {
         using var answer = await _http.GetAsync(
             $"{_managers[0].Api}graceful-master-takeover-auto/{servers.Primary.Host}/{servers.Primary.Port}/{successor.Host}/{successor.Port}",

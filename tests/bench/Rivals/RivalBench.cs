@@ -120,7 +120,7 @@ internal static class RivalBench
         }
         else
         {
-            await contender.TakeOverAsync(servers.All[1], limit.Token);
+            await contender.SwitchOverAsync(servers.All[1], limit.Token);
         }
         if (fault == "takeover")
         {

@@ -53,7 +53,7 @@ public class ForeignPromotionTests
     )
     {
         var before = TestFleet.Oracle().Member([3], m => m with { IsDemoted = true });
-        var plan = RecoveryPlanner.PlanTakeover(before.Topology, new RecoveryPolicy(), TestFleet.Key(2), false) with
+        var plan = RecoveryPlanner.PlanSwitchover(before.Topology, new RecoveryPolicy(), TestFleet.Key(2), false) with
         {
             Kind = kind,
         };

@@ -28,7 +28,7 @@ public class LogicalSlotTests
                 }
             );
 
-        var plan = RecoveryPlanner.PlanTakeover(
+        var plan = RecoveryPlanner.PlanSwitchover(
             fleet.Topology,
             new RecoveryPolicy(),
             PhysicalFleet.Key(2, DatabaseEngine.PostgreSql)

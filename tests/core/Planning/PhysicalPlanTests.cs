@@ -64,7 +64,7 @@ public class PhysicalPlanTests
             var plan in new[]
             {
                 Plan(fleet),
-                RecoveryPlanner.PlanTakeover(fleet.Topology, new RecoveryPolicy(), Key(2)),
+                RecoveryPlanner.PlanSwitchover(fleet.Topology, new RecoveryPolicy(), Key(2)),
                 RecoveryPlanner.PlanDeadIntermediate(fleet.Topology, Key(2), new RecoveryPolicy()),
                 RecoveryPlanner.PlanReadOnlyPrimary(fleet.Topology, Key(1)),
             }

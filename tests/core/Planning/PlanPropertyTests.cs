@@ -181,12 +181,12 @@ public class PlanPropertyTests
         Cases.Sample(
             c =>
             {
-                var (fleet, policy, isTakeover, asked) = c;
-                var plan = Print(Plan(fleet.Topology, policy, isTakeover, asked));
-                Assert.Equal(plan, Print(Plan(fleet.Topology, policy, isTakeover, asked)));
+                var (fleet, policy, isSwitchover, asked) = c;
+                var plan = Print(Plan(fleet.Topology, policy, isSwitchover, asked));
+                Assert.Equal(plan, Print(Plan(fleet.Topology, policy, isSwitchover, asked)));
                 Assert.Equal(
                     plan,
-                    Print(Plan(new ClusterTopology("c1", fleet.Members.Reverse()), policy, isTakeover, asked))
+                    Print(Plan(new ClusterTopology("c1", fleet.Members.Reverse()), policy, isSwitchover, asked))
                 );
                 Assert.Equal(
                     plan,
@@ -194,7 +194,7 @@ public class PlanPropertyTests
                         Plan(
                             new ClusterTopology("c1", fleet.Members.OrderBy(m => (m.Key.Port * 5) % 7)),
                             policy,
-                            isTakeover,
+                            isSwitchover,
                             asked
                         )
                     )
@@ -275,11 +275,11 @@ public class PlanPropertyTests
         );
 
     /// <summary>A failover of the first instance or a takeover; in some rounds somebody is asked for.</summary>
-    static RecoveryPlan Plan(ClusterTopology topology, RecoveryPolicy policy, bool isTakeover, int asked)
+    static RecoveryPlan Plan(ClusterTopology topology, RecoveryPolicy policy, bool isSwitchover, int asked)
     {
         InstanceKey? requested = asked is > 0 and < 6 ? TestFleet.Key(asked) : null;
-        return isTakeover
-            ? RecoveryPlanner.PlanTakeover(topology, policy, requested, choose: true)
+        return isSwitchover
+            ? RecoveryPlanner.PlanSwitchover(topology, policy, requested, choose: true)
             : RecoveryPlanner.PlanDeadPrimary(topology, TestFleet.Key(1), policy, requested);
     }
 

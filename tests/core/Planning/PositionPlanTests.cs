@@ -220,7 +220,7 @@ public class PositionPlanTests
     [Fact]
     public void A_planned_takeover_stops_writes_so_that_all_are_at_the_same_place()
     {
-        var plan = RecoveryPlanner.PlanTakeover(
+        var plan = RecoveryPlanner.PlanSwitchover(
             Fleet().Topology,
             new RecoveryPolicy { HasReplicationCredentials = true },
             TestFleet.Key(3)

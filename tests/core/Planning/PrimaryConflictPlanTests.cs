@@ -73,7 +73,7 @@ public class PrimaryConflictPlanTests
         Assert.Equal(BlockerCode.GroupReplicationManaged, PlanText.Blockers(Plan(fleet)));
         Assert.Equal(
             BlockerCode.GroupReplicationManaged,
-            PlanText.Blockers(RecoveryPlanner.PlanTakeover(fleet.Topology, new RecoveryPolicy(), choose: true))
+            PlanText.Blockers(RecoveryPlanner.PlanSwitchover(fleet.Topology, new RecoveryPolicy(), choose: true))
         );
         Assert.True(Plan(fleet.Dead(1).Snapshot([1], s => s with { GroupMemberState = "OFFLINE" })).IsExecutable);
     }

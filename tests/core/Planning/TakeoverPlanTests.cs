@@ -263,7 +263,7 @@ public class TakeoverPlanTests
         RecoveryPolicy? policy = null,
         bool choose = false
     ) =>
-        RecoveryPlanner.PlanTakeover(
+        RecoveryPlanner.PlanSwitchover(
             fleet.Topology,
             policy ?? new RecoveryPolicy(),
             designated is { } port ? TestFleet.Key(port) : null,

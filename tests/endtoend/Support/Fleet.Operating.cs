@@ -52,8 +52,8 @@ public sealed partial class Fleet
     }
 
     /// <summary>Asks for a planned takeover and waits for its end.</summary>
-    public Task<RecoveryOutcome> TakeOverAsync(int? designated) =>
-        TakeOverAsync(designated is { } server ? Key(server) : null);
+    public Task<RecoveryOutcome> SwitchOverAsync(int? designated) =>
+        SwitchOverAsync(designated is { } server ? Key(server) : null);
 
     public Task<RecoveryRequest> TakeoverRequestAsync(int? designated) =>
         TakeoverRequestAsync(designated is { } server ? Key(server) : null);

@@ -114,7 +114,7 @@ public abstract class WatchedApp : IAsyncDisposable
     }
 
     /// <summary>Asks for a planned takeover and waits for its end.</summary>
-    public async Task<RecoveryOutcome> TakeOverAsync(InstanceKey? designated)
+    public async Task<RecoveryOutcome> SwitchOverAsync(InstanceKey? designated)
     {
         var request = await TakeoverRequestAsync(designated);
         var id = await Client.ScheduleNewOrchestrationInstanceAsync(

@@ -57,7 +57,7 @@ internal sealed class FaultRunner(LabCluster cluster, ManagerGroup managers, Lab
                 await CutAsync(fault, "", network.Around(fault.Sides!, fault.Mode));
                 break;
             case FaultKind.Takeover:
-                _returns.Add(script.TakeOverAsync(isToFirstPrimary: false));
+                _returns.Add(script.SwitchOverAsync(isToFirstPrimary: false));
                 break;
             case FaultKind.ChangedAccount when await FindAsync(fault.Target) is MySqlLabServer replica:
                 await replica.SpoilPasswordAsync();

@@ -20,7 +20,7 @@ internal sealed class OperatorScripts(
 
     private LabServer First => cluster.Fleet.Servers[0];
 
-    public async Task TakeOverAsync(bool isToFirstPrimary)
+    public async Task SwitchOverAsync(bool isToFirstPrimary)
     {
         var primary = cluster.Primary;
         var strike = log.Add(new Strike(FaultKind.Takeover, primary.Host, RunClock.Now), "a takeover is requested");
@@ -87,7 +87,7 @@ internal sealed class OperatorScripts(
         // A replica that has just rejoined may be refused for the lag that it last reported.
         for (var attempt = 0; attempt < 10 && hasRejoined && cluster.Primary != First; attempt++)
         {
-            await TakeOverAsync(isToFirstPrimary: true);
+            await SwitchOverAsync(isToFirstPrimary: true);
             await Waits.ForAsync(() => cluster.Primary == First, TimeSpan.FromSeconds(2));
         }
         // The restored manager will have forgotten them.

@@ -82,11 +82,17 @@ public sealed class SiteTests
             lab.Manager.RunAsync("site", "promote", "dr", lab.Name, "--confirm")
         );
         Assert.Contains("exit code 11", result.Message, StringComparison.Ordinal);
-        var primary = StandbySite.Single(server => result.Message.Contains($"{lab.Address(server)} is the new primary", StringComparison.Ordinal));
+        var primary = StandbySite.Single(server =>
+            result.Message.Contains($"{lab.Address(server)} is the new primary", StringComparison.Ordinal)
+        );
         var lost = await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token);
         Assert.InRange(lost.Count, 19, int.MaxValue);
         Assert.Matches(engine == "mariadb" ? $" {lost.Count} transactions" : "bytes of WAL", result.Message);
 
+        var promotion = (await lab.Manager.TryGetAsync("api/v2/recoveries"))!
+            .Value.EnumerateArray()
+            .Single(HasSucceeded);
+        await lab.Manager.RunAsync("ack", $"{promotion.GetProperty("uid")}", "--comment", "seen");
         await lab.PowerOnAsync(MainSite);
         await AwaitLeaderAsync(lab, MainSite, primary);
         await lab.AwaitHealthAsync();

@@ -1,9 +1,9 @@
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Agents;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
-using Ham4Db.OpenGaussAgent.Protocol;
-using Ham4Db.OpenGaussAgent.Tests.Support;
-using Action = Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Ham4Db.Agent.Protocol.Action;
 
 namespace Ham4Db.Engines.OpenGauss.Tests.Agents;
 

@@ -1,8 +1,8 @@
+using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Agents;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
-using Ham4Db.OpenGaussAgent.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ham4Db.Engines.OpenGauss.Tests.Agents;

@@ -39,7 +39,7 @@ public sealed class ArchiveSwitchoverTests
         var (old, candidate, sibling) = (fleet.Topology.Primary, fleet.Topology.Nodes[1], fleet.Topology.Nodes[2]);
         await sibling.ExecuteAsync($"ALTER SYSTEM SET restore_command = '{Restore}'", Cancelled);
         await sibling.ExecuteAsync("SELECT pg_reload_conf()", Cancelled);
-        var refused = await fleet.TakeOverAsync(fleet.Key(1));
+        var refused = await fleet.SwitchOverAsync(fleet.Key(1));
         Assert.Contains("short archive_timeout", Assert.Single(refused.Errors), StringComparison.Ordinal);
 
         await old.ExecuteAsync(
@@ -50,7 +50,7 @@ public sealed class ArchiveSwitchoverTests
         await fleet.WaitForAsync("WAL is archived", () =>
             old.QueryAsync<bool>("SELECT archived_count > 0 FROM pg_stat_archiver", Cancelled)
         );
-        var outcome = await fleet.TakeOverAsync(fleet.Key(1));
+        var outcome = await fleet.SwitchOverAsync(fleet.Key(1));
 
         Assert.True(outcome.IsSuccessful, await fleet.DescribeAsync());
         await candidate.ExecuteAsync("INSERT INTO writes VALUES (1, 'acknowledged')", Cancelled);

@@ -86,7 +86,7 @@ public sealed class DesiredStateTests
         absent.Kill();
         await fleet.PostAsync($"instances/{fleet.Key(2)}/downtime", """{"reason":"disk"}""");
 
-        Assert.True((await fleet.TakeOverAsync(fleet.Key(1))).IsSuccessful);
+        Assert.True((await fleet.SwitchOverAsync(fleet.Key(1))).IsSuccessful);
         await fleet.Topology.Primary.ExecuteAsync("CHECKPOINT", Cancelled);
         await absent.StartAsync(Cancelled);
 

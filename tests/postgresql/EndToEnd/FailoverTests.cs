@@ -177,7 +177,7 @@ public sealed class FailoverTests
         await using var writer = fleet.StartWriter();
         await writer.WaitForAsync(w => w.Id > 50, Cancelled);
 
-        var outcome = await fleet.TakeOverAsync(fleet.Key(1));
+        var outcome = await fleet.SwitchOverAsync(fleet.Key(1));
         Assert.True(outcome.Successor == fleet.Key(1), await fleet.DescribeAsync());
         await writer.WaitForAsync(w => w.Port == fleet.Topology.Nodes[1].Port, Cancelled);
         await fleet.WaitForFollowersAsync(fleet.Key(1), 2, 3);

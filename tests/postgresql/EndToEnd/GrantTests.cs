@@ -53,7 +53,7 @@ public sealed class GrantTests
         var direct = (await fleet.MembersAsync()).First(m => m.Snapshot.Replication?.Source == recovery.Successor).Key;
         // Only a superuser could end this session, and the manager is none: it keeps nothing from happening.
         await using var administrator = await fleet.Node(recovery.Successor!.Value).OpenAsync(Cancelled);
-        var outcome = await fleet.TakeOverAsync(direct);
+        var outcome = await fleet.SwitchOverAsync(direct);
         Assert.True(outcome.Successor == direct, await fleet.DescribeAsync());
         await writer.WaitForAsync(w => w.Port == direct.Port, Cancelled);
         await writer.StopAsync();

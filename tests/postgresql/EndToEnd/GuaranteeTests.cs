@@ -25,7 +25,7 @@ public sealed class GuaranteeTests
         var candidate = fleet.Topology.Nodes[1];
         await using var checker = new WritableChecker(fleet.Topology.Nodes);
 
-        Assert.Equal(fleet.Key(1), (await fleet.TakeOverAsync(fleet.Key(1))).Successor);
+        Assert.Equal(fleet.Key(1), (await fleet.SwitchOverAsync(fleet.Key(1))).Successor);
         await fleet.WaitForAsync("the promotion has happened", async () =>
             !await candidate.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled)
         );

@@ -98,7 +98,7 @@ public sealed class LatentSettingTests
             "(SELECT sync_state = 'quorum' FROM pg_stat_replication WHERE application_name = 'moved')"
         );
 
-        await fleet.TakeOverAsync(fleet.Key(1));
+        await fleet.SwitchOverAsync(fleet.Key(1));
 
         await fleet.Topology.Nodes[matchesCandidate ? 1 : 0].RunAsync("INSERT INTO writes VALUES (1, 'a')");
         await sibling.WaitForRowAsync(1);

@@ -40,7 +40,7 @@ public sealed class NamedSlotTests
             (await fleet.Store.Agents.ListAsync(Cancelled)).Count == 1
         );
 
-        await fleet.TakeOverAsync(fleet.Key(1));
+        await fleet.SwitchOverAsync(fleet.Key(1));
 
         await fleet.WaitForFollowersAsync(fleet.Key(1), 0);
         await next.WaitUntilAsync($"({Names}) = 'barman ham4db_kept_barman'");

@@ -1,15 +1,15 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.PostgreSql.Tests.Support;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.State.Recovery;
-using Ham4Db.OpenGaussAgent.Protocol;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.Extensions.DependencyInjection;
-using AgentAction = Ham4Db.OpenGaussAgent.Protocol.Action;
+using AgentAction = Ham4Db.Agent.Protocol.Action;
 
 namespace Ham4Db.Engines.PostgreSql.Tests.EndToEnd;
 
@@ -173,7 +173,7 @@ public sealed class RejoinTests
         using var agent = await BesideAsync(fleet, 0);
         await fleet.Topology.Primary.RunAsync("ALTER SYSTEM SET recovery_target = 'immediate'");
         await fleet.Topology.Primary.RunAsync("ALTER SYSTEM SET recovery_target_action = 'promote'");
-        var outcome = await fleet.TakeOverAsync(fleet.Key(1));
+        var outcome = await fleet.SwitchOverAsync(fleet.Key(1));
         Assert.True(outcome.Successor == fleet.Key(1), await fleet.DescribeAsync());
         await WaitForRejoinAsync(fleet);
         Assert.True(await fleet.Topology.Primary.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancelled));
@@ -198,12 +198,12 @@ public sealed class RejoinTests
             var path = Path.Combine(fleet.Topology.Primary.DataFolder, file);
             var original = await File.ReadAllTextAsync(path, Cancelled);
             await File.WriteAllTextAsync(path, $"{original}\n{line}\n", Cancelled);
-            var refused = await fleet.TakeOverAsync(fleet.Key(1));
+            var refused = await fleet.SwitchOverAsync(fleet.Key(1));
             Assert.Contains(named, Assert.Single(refused.Plan!.Blockers).Reason, StringComparison.Ordinal);
             await File.WriteAllTextAsync(path, original, Cancelled);
         }
 
-        Assert.Equal(fleet.Key(1), (await fleet.TakeOverAsync(fleet.Key(1))).Successor);
+        Assert.Equal(fleet.Key(1), (await fleet.SwitchOverAsync(fleet.Key(1))).Successor);
         await WaitForRejoinAsync(fleet);
     }
 
@@ -224,7 +224,7 @@ public sealed class RejoinTests
         using var agent = await BesideAsync(fleet, 0);
         using var http = new HttpClient { BaseAddress = new Uri($"http://{fleet.Options.ListenAddress}") };
 
-        await fleet.TakeOverAsync(fleet.Key(1));
+        await fleet.SwitchOverAsync(fleet.Key(1));
         var health = "";
         await fleet.WaitForAsync("the start was retried", async () =>
         {
@@ -251,7 +251,7 @@ public sealed class RejoinTests
         const string Names = "SHOW synchronous_standby_names";
         // Uptime comes in whole seconds, so a server that has only just started would count as restarted.
         await Task.Delay(TimeSpan.FromSeconds(2), Cancelled);
-        await fleet.TakeOverAsync(fleet.Key(1));
+        await fleet.SwitchOverAsync(fleet.Key(1));
         Assert.NotEqual("", await fleet.Topology.Primary.QueryAsync<string>(Names, Cancelled));
         using var agent = await BesideAsync(fleet, 0);
         await WaitForRejoinAsync(fleet);
@@ -366,7 +366,7 @@ public sealed class RejoinTests
         var nodes = fleet.Topology.Nodes;
         await nodes[2].ReconfigureAsync("recovery_min_apply_delay", "1h");
         await nodes[0].RunAsync("INSERT INTO writes VALUES (1, 'a')");
-        await fleet.TakeOverAsync(fleet.Key(1));
+        await fleet.SwitchOverAsync(fleet.Key(1));
         await WaitForRejoinAsync(fleet);
         for (var id = 2; id <= 4; id++)
         {
@@ -379,9 +379,9 @@ public sealed class RejoinTests
             }
         }
 
-        var refused = await fleet.TakeOverAsync(fleet.Key(3));
+        var refused = await fleet.SwitchOverAsync(fleet.Key(3));
         Assert.Contains("has removed WAL", Assert.Single(refused.Plan!.Blockers).Reason, StringComparison.Ordinal);
-        Assert.Equal(fleet.Key(0), (await fleet.TakeOverAsync(fleet.Key(0))).Successor);
+        Assert.Equal(fleet.Key(0), (await fleet.SwitchOverAsync(fleet.Key(0))).Successor);
         await nodes[2].ReconfigureAsync("recovery_min_apply_delay", "0");
         await nodes[2].WaitForRowAsync(4);
         await fleet.WaitForAsync("no slot is left over", () =>

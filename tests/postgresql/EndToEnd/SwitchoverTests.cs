@@ -21,14 +21,14 @@ public sealed class SwitchoverTests
         var old = fleet.Topology.Primary;
         await old.ExecuteAsync("CREATE TABLE orders (id int); GRANT ALL ON orders TO PUBLIC", Cancelled);
         await old.ExecuteAsync($"ALTER ROLE {PostgreSqlAccounts.AppUser} SET synchronous_commit = off", Cancelled);
-        var refused = (await fleet.TakeOverAsync(fleet.Key(1))).Plan!;
+        var refused = (await fleet.SwitchOverAsync(fleet.Key(1))).Plan!;
         Assert.Equal(
             (CheckTopic.DataLoss, LossVerdict.Possible),
             (Assert.Single(refused.Blockers).Code, refused.Loss.Verdict)
         );
 
         await old.ExecuteAsync($"ALTER ROLE {PostgreSqlAccounts.AppUser} RESET ALL", Cancelled);
-        var outcome = await fleet.TakeOverAsync(fleet.Key(1));
+        var outcome = await fleet.SwitchOverAsync(fleet.Key(1));
         Assert.Equal(fleet.Key(1), outcome.Successor);
         Assert.Contains("their own synchronous_commit", outcome.Plan!.Loss.Description, StringComparison.Ordinal);
 
@@ -68,13 +68,13 @@ public sealed class SwitchoverTests
         await fleet.WaitForAsync("the build is older than the budget", () =>
             old.QueryAsync<bool>($"SELECT count(*) > 0 {Builder}", Cancelled)
         );
-        var refused = (await fleet.TakeOverAsync(fleet.Key(1))).Plan!;
+        var refused = (await fleet.SwitchOverAsync(fleet.Key(1))).Plan!;
         Assert.Equal(CheckTopic.Transactions, Assert.Single(refused.Blockers).Code);
         Assert.Contains("lost: postgres.public.carts.", refused.Loss.Description, StringComparison.Ordinal);
 
         await old.ExecuteAsync($"SELECT pg_cancel_backend(pid) {Builder}", Cancelled);
         await Assert.ThrowsAnyAsync<NpgsqlException>(() => building);
-        Assert.Equal(fleet.Key(1), (await fleet.TakeOverAsync(fleet.Key(1))).Successor);
+        Assert.Equal(fleet.Key(1), (await fleet.SwitchOverAsync(fleet.Key(1))).Successor);
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class SwitchoverTests
                 Cancelled
             )
         );
-        var refused = (await fleet.TakeOverAsync(fleet.Key(1))).Plan!;
+        var refused = (await fleet.SwitchOverAsync(fleet.Key(1))).Plan!;
         Assert.Contains(Limit, Assert.Single(refused.Blockers).Reason, StringComparison.Ordinal);
 
         using var http = new HttpClient { BaseAddress = new Uri($"http://{fleet.Options.ListenAddress}") };
@@ -103,7 +103,7 @@ public sealed class SwitchoverTests
     public async Task It_is_refused_if_only_the_old_primary_could_acknowledge_commits()
     {
         await using var fleet = await StartAsync([-1, 0], "n2");
-        var outcome = await fleet.TakeOverAsync(fleet.Key(1));
+        var outcome = await fleet.SwitchOverAsync(fleet.Key(1));
         Assert.Equal(CheckTopic.Acknowledgers, Assert.Single(outcome.Plan!.Blockers).Code);
     }
 
@@ -116,7 +116,7 @@ public sealed class SwitchoverTests
         // The sibling can no longer be stopped, which shows only after writes have.
         var sibling = fleet.Node(fleet.Key(2));
         Directory.CreateDirectory(Path.Combine(sibling.DataFolder, "postgresql.auto.conf.tmp"));
-        var outcome = await fleet.TakeOverAsync(fleet.Key(1));
+        var outcome = await fleet.SwitchOverAsync(fleet.Key(1));
 
         Assert.Contains("was undone", Assert.Single(outcome.Errors), StringComparison.Ordinal);
         Assert.Equal(names, await old.QueryAsync<string>("SHOW synchronous_standby_names", Cancelled));

@@ -75,7 +75,7 @@ public sealed class SynchronousSwitchoverTests
         var senders = await Task.WhenAll(Enumerable.Range(0, 9).Select(_ => OccupySenderAsync(candidate)));
         try
         {
-            var refused = await fleet.TakeOverAsync(fleet.Key(1));
+            var refused = await fleet.SwitchOverAsync(fleet.Key(1));
             Assert.Contains(refused.Plan!.Blockers, b =>
                 b.Reason.Contains("senders: 1 of 2", StringComparison.Ordinal)
             );
@@ -99,7 +99,7 @@ public sealed class SynchronousSwitchoverTests
 
         // ALTER SYSTEM fails on the candidate, which shows only after the shutdown.
         Directory.CreateDirectory(Path.Combine(nodes[1].DataFolder, "postgresql.auto.conf.tmp"));
-        var outcome = await fleet.TakeOverAsync(fleet.Key(1));
+        var outcome = await fleet.SwitchOverAsync(fleet.Key(1));
 
         Assert.Contains("was undone", Assert.Single(outcome.Errors), StringComparison.Ordinal);
         await nodes[0].RunAsync(Write).WaitAsync(TimeSpan.FromSeconds(10), Cancelled);
@@ -118,7 +118,7 @@ public sealed class SynchronousSwitchoverTests
         using var suspend = Process.Start("sh", ["-c", $"kill -STOP {startup}"]);
         await suspend.WaitForExitAsync(Cancelled);
 
-        var outcome = await fleet.TakeOverAsync(fleet.Key(1));
+        var outcome = await fleet.SwitchOverAsync(fleet.Key(1));
         sibling.Resume();
 
         var steps = await fleet.Store.Steps.ListAsync(outcome.Uid, Cancelled);
@@ -139,7 +139,7 @@ public sealed class SynchronousSwitchoverTests
 
     private static async Task AssertRefusedAsync(PostgreSqlFleet fleet, string reason)
     {
-        var outcome = await fleet.TakeOverAsync(fleet.Key(1));
+        var outcome = await fleet.SwitchOverAsync(fleet.Key(1));
         Assert.Contains(reason, Assert.Single(outcome.Plan!.Blockers).Reason, StringComparison.Ordinal);
     }
 
@@ -147,7 +147,7 @@ public sealed class SynchronousSwitchoverTests
     {
         var names = await fleet.Topology.Primary.QueryAsync<string>("SHOW synchronous_standby_names", Cancelled);
         await fleet.Topology.Nodes[1].ReconfigureAsync("synchronous_standby_names", names!);
-        var outcome = await fleet.TakeOverAsync(fleet.Key(1));
+        var outcome = await fleet.SwitchOverAsync(fleet.Key(1));
         Assert.True(outcome.Errors.Count == 0, string.Join(' ', outcome.Errors));
         await fleet.Topology.Nodes[1].RunAsync(Write);
     }

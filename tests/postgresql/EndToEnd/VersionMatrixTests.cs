@@ -49,7 +49,7 @@ public sealed class VersionMatrixTests
             Patience
         );
 
-        var outcome = await fleet.TakeOverAsync(fleet.Key(0));
+        var outcome = await fleet.SwitchOverAsync(fleet.Key(0));
         Assert.True(
             outcome.Successor == fleet.Key(0) && outcome.Errors.Count == 0,
             $"{string.Join('\n', outcome.Errors)}\n{await fleet.DescribeAsync()}"

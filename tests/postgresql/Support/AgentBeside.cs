@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using Ham4Db.OpenGaussAgent.Protocol;
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 

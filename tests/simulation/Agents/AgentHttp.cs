@@ -1,7 +1,7 @@
 extern alias Agent;
 
 using System.Net;
-using Agent::Ham4Db.OpenGaussAgent.Http;
+using Agent::Ham4Db.Agent.Http;
 using Ham4Db.Simulator.Managers;
 
 namespace Ham4Db.Simulator.Agents;

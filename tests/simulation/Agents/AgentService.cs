@@ -1,7 +1,7 @@
 extern alias Agent;
 
-using Agent::Ham4Db.OpenGaussAgent.Hosting;
-using Agent::Ham4Db.OpenGaussAgent.Protocol;
+using Agent::Ham4Db.Agent.Hosting;
+using Agent::Ham4Db.Agent.Protocol;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;

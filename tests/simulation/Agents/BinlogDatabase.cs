@@ -1,11 +1,11 @@
 extern alias Agent;
 
-using Agent::Ham4Db.OpenGaussAgent.Configuration;
-using Agent::Ham4Db.OpenGaussAgent.Instances;
-using Agent::Ham4Db.OpenGaussAgent.Protocol;
+using Agent::Ham4Db.Agent.Configuration;
+using Agent::Ham4Db.Agent.Instances;
+using Agent::Ham4Db.Agent.Protocol;
 using Grpc.Core;
 using Ham4Db.Simulator.Servers;
-using Action = Agent::Ham4Db.OpenGaussAgent.Protocol.Action;
+using Action = Agent::Ham4Db.Agent.Protocol.Action;
 
 namespace Ham4Db.Simulator.Agents;
 

@@ -1,14 +1,14 @@
 extern alias Agent;
 
 using System.Text;
-using Agent::Ham4Db.OpenGaussAgent.Actions;
-using Agent::Ham4Db.OpenGaussAgent.Configuration;
-using Agent::Ham4Db.OpenGaussAgent.Fencing;
-using Agent::Ham4Db.OpenGaussAgent.Hosting;
-using Agent::Ham4Db.OpenGaussAgent.Http;
-using Agent::Ham4Db.OpenGaussAgent.Instances;
-using Agent::Ham4Db.OpenGaussAgent.Protocol;
-using Agent::Ham4Db.OpenGaussAgent.Rebuilding;
+using Agent::Ham4Db.Agent.Actions;
+using Agent::Ham4Db.Agent.Configuration;
+using Agent::Ham4Db.Agent.Fencing;
+using Agent::Ham4Db.Agent.Hosting;
+using Agent::Ham4Db.Agent.Http;
+using Agent::Ham4Db.Agent.Instances;
+using Agent::Ham4Db.Agent.Protocol;
+using Agent::Ham4Db.Agent.Rebuilding;
 using Ham4Db.Simulator.Managers;
 using Ham4Db.Simulator.Servers;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,13 +1,13 @@
 extern alias Agent;
 
-using Agent::Ham4Db.OpenGaussAgent.Configuration;
-using Agent::Ham4Db.OpenGaussAgent.Instances;
-using Agent::Ham4Db.OpenGaussAgent.Protocol;
+using Agent::Ham4Db.Agent.Configuration;
+using Agent::Ham4Db.Agent.Instances;
+using Agent::Ham4Db.Agent.Protocol;
 using Grpc.Core;
 using Ham4Db.Simulator.Engines;
 using Ham4Db.Simulator.Servers;
-using Action = Agent::Ham4Db.OpenGaussAgent.Protocol.Action;
-using Channel = Agent::Ham4Db.OpenGaussAgent.Protocol.Channel;
+using Action = Agent::Ham4Db.Agent.Protocol.Action;
+using Channel = Agent::Ham4Db.Agent.Protocol.Channel;
 using Server = Ham4Db.Simulator.Servers.Server;
 
 namespace Ham4Db.Simulator.Agents;

@@ -1,8 +1,8 @@
 extern alias Agent;
 
-using Agent::Ham4Db.OpenGaussAgent.Configuration;
-using Agent::Ham4Db.OpenGaussAgent.Instances;
-using Agent::Ham4Db.OpenGaussAgent.Protocol;
+using Agent::Ham4Db.Agent.Configuration;
+using Agent::Ham4Db.Agent.Instances;
+using Agent::Ham4Db.Agent.Protocol;
 using Ham4Db.Simulator.Servers;
 
 namespace Ham4Db.Simulator.Agents;

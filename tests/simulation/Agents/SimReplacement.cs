@@ -1,8 +1,8 @@
 extern alias Agent;
 
-using Agent::Ham4Db.OpenGaussAgent.Instances;
-using Agent::Ham4Db.OpenGaussAgent.Protocol;
-using Agent::Ham4Db.OpenGaussAgent.Rebuilding;
+using Agent::Ham4Db.Agent.Instances;
+using Agent::Ham4Db.Agent.Protocol;
+using Agent::Ham4Db.Agent.Rebuilding;
 using Ham4Db.Simulator.Servers;
 
 namespace Ham4Db.Simulator.Agents;

@@ -1,7 +1,7 @@
 extern alias Agent;
 
-using Agent::Ham4Db.OpenGaussAgent.Configuration;
-using Agent::Ham4Db.OpenGaussAgent.Instances;
+using Agent::Ham4Db.Agent.Configuration;
+using Agent::Ham4Db.Agent.Instances;
 using Ham4Db.Simulator.Servers;
 
 namespace Ham4Db.Simulator.Agents;

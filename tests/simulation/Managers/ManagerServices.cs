@@ -20,7 +20,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
-using AgentEngine = Ham4Db.OpenGaussAgent.Protocol.Engine;
+using AgentEngine = Ham4Db.Agent.Protocol.Engine;
 
 namespace Ham4Db.Simulator.Managers;
 

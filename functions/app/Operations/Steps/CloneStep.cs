@@ -120,7 +120,7 @@ internal sealed class CloneStep(
             {
                 await using var session = await run
                     .Engines.For(run.Step.Target)
-                    .OpenUnfencedAsync(run.Step.Target, ConnectTimeout, cancellationToken);
+                    .OpenUncheckedAsync(run.Step.Target, ConnectTimeout, cancellationToken);
                 if (await session.Binlog.IsCloningAsync(cancellationToken))
                 {
                     awaySince = time.GetTimestamp();

@@ -15,7 +15,7 @@ public sealed class ControlInstance(
 )
 {
     /// <summary>Runs the step. Run twice, it waits for what the first run has begun.</summary>
-    public async Task RunAsync(FencingToken ticket, OperationStep step, CancellationToken cancellationToken)
+    public async Task RunAsync(EpochTicket ticket, OperationStep step, CancellationToken cancellationToken)
     {
         var words = step.Value.Split(':');
         var (command, role) = (Enum.Parse<InstanceCommand>(words[0]), Enum.Parse<StartRole>(words[1]));

@@ -85,7 +85,7 @@ internal sealed class MakeCoPrimaryStep(TopologyReader reader, ReplicationCreden
     {
         var goal = (await run.Session.ProbeAsync(cancellationToken)).ExecutedGtidSet;
         var key = run.Step.Source!.Value;
-        await using var waiting = await run.Engines.For(key).OpenUnfencedAsync(key, CatchUpTimeout, cancellationToken);
+        await using var waiting = await run.Engines.For(key).OpenUncheckedAsync(key, CatchUpTimeout, cancellationToken);
         if (!await waiting.WaitForGtidSetAsync(goal, CatchUpTimeout, cancellationToken))
         {
             throw new InstanceOperationException(

@@ -59,7 +59,7 @@ internal sealed class RepointByGtidStep : IOperationStep
         }
         await using var waiting = await run
             .Engines.For(source)
-            .OpenUnfencedAsync(source, SourceTimeout, cancellationToken);
+            .OpenUncheckedAsync(source, SourceTimeout, cancellationToken);
         if (!await waiting.WaitForGtidSetAsync(replica.ExecutedGtidSet, SourceTimeout, cancellationToken))
         {
             throw new InstanceOperationException(

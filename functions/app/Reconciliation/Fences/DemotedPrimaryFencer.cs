@@ -17,7 +17,7 @@ public sealed class DemotedPrimaryFencer(
     EngineRegistry engines,
     FleetStore store,
     WriteFence fence,
-    FencedSessionFactory sessions,
+    EpochSessionFactory sessions,
     RecoveryTimeline timeline,
     DemotionReview review,
     ReturnedReplicas returned,
@@ -88,7 +88,7 @@ public sealed class DemotedPrimaryFencer(
         demoted is { IsUnfenced: false, Key.Engine: DatabaseEngine.MySql }
         && cluster.State.ActiveRecovery?.Uid == demoted.RecoveryUid
             ? timeline.RecordAsync(
-                new FencingToken(cluster.Id, demoted.RecoveryUid, cluster.State.Epoch),
+                new EpochTicket(cluster.Id, demoted.RecoveryUid, cluster.State.Epoch),
                 RecoveryTimeline.ReturnedWritable,
                 demoted.Key,
                 $"{demoted.Key} was writable again during the failover.",

@@ -21,7 +21,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="InstanceOperationException">It is not, and is not going to be in time.</exception>
     public Task ForReceivedAsync(
-        IUnfencedSession session,
+        IUncheckedSession session,
         WaitConditions conditions,
         CancellationToken cancellationToken
     ) =>
@@ -36,7 +36,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     /// <summary>Waits until a set of transactions is executed, which the instance still receives.</summary>
     /// <exception cref="InstanceOperationException">It is not, and is not going to be in time.</exception>
     public Task ForGtidSetAsync(
-        IUnfencedSession session,
+        IUncheckedSession session,
         string gtidSet,
         InstanceKey source,
         WaitConditions conditions,
@@ -53,7 +53,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     /// <summary>Waits until the log of an instance's source is executed up to a position.</summary>
     /// <exception cref="InstanceOperationException">It is not, and is not going to be in time.</exception>
     public Task ForPositionAsync(
-        IUnfencedSession session,
+        IUncheckedSession session,
         BinlogCoordinates position,
         InstanceKey source,
         WaitConditions conditions,
@@ -69,8 +69,8 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
 
     /// <summary>Waits for as long as writes may stand still. Clients whose locks may hold the applier up are ended after a moment.</summary>
     /// <returns>Whether it is reached.</returns>
-    public static async Task<bool> ForTakeoverAsync(
-        IUnfencedSession session,
+    public static async Task<bool> ForSwitchoverAsync(
+        IUncheckedSession session,
         Func<TimeSpan, Task<bool>> waitAsync,
         TimeSpan limit,
         CancellationToken cancellationToken
@@ -89,7 +89,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     }
 
     private async Task WaitAsync(
-        IUnfencedSession session,
+        IUncheckedSession session,
         string problem,
         WaitConditions conditions,
         Func<TimeSpan, Task<bool>> waitAsync,
@@ -146,7 +146,7 @@ public sealed class ApplierWait(Ham4DbOptions options, TimeProvider time)
     }
 
     private static async Task<(BinlogCoordinates Executed, string Transactions)> PlaceAsync(
-        IUnfencedSession session,
+        IUncheckedSession session,
         CancellationToken cancellationToken
     )
     {

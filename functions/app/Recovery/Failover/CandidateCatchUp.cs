@@ -21,7 +21,7 @@ public sealed class CandidateCatchUp(
     /// <summary>Returns when the candidate has applied everything; <paramref name="throwIfPointless"/> can end the wait.</summary>
     public async Task RunAsync(
         RecoveryStepInput input,
-        FencedSession candidate,
+        EpochSession candidate,
         InstanceSnapshot snapshot,
         Action throwIfPointless,
         CancellationToken cancellationToken
@@ -79,7 +79,7 @@ public sealed class CandidateCatchUp(
 
     private async Task ApplyAsync(
         RecoveryStepInput input,
-        FencedSession candidate,
+        EpochSession candidate,
         Action throwIfPointless,
         CancellationToken cancellationToken
     )
@@ -130,7 +130,7 @@ public sealed class CandidateCatchUp(
 
         try
         {
-            await using var session = await engines.For(key).OpenUnfencedAsync(key, DonorTimeout, cancellationToken);
+            await using var session = await engines.For(key).OpenUncheckedAsync(key, DonorTimeout, cancellationToken);
             return await session.WaitForRelayLogAppliedAsync(TimeSpan.Zero, cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
@@ -161,7 +161,7 @@ public sealed class CandidateCatchUp(
 
     // Pointing it elsewhere drops what it has received and not applied, so that comes first. The plan says how far the sibling can take it.
     private Task FetchAsync(
-        FencedSession candidate,
+        EpochSession candidate,
         PlanStep step,
         WaitConditions conditions,
         CancellationToken cancellationToken
@@ -183,15 +183,15 @@ public sealed class CandidateCatchUp(
 
     /// <summary>Catches up from a sibling, at the position that matching log entries give. The candidate then has the sibling's position in the old primary's log.</summary>
     private async Task<BinlogCoordinates> FetchByEntriesAsync(
-        FencingToken ticket,
-        FencedSession candidate,
+        EpochTicket ticket,
+        EpochSession candidate,
         PlanStep step,
         WaitConditions conditions,
         CancellationToken cancellationToken
     )
     {
         var key = step.Source!.Value;
-        await using var donor = await engines.For(key).OpenUnfencedAsync(key, DonorTimeout, cancellationToken);
+        await using var donor = await engines.For(key).OpenUncheckedAsync(key, DonorTimeout, cancellationToken);
         await applier.ForReceivedAsync(donor, conditions, cancellationToken);
         var given = await donor.ProbeAsync(cancellationToken);
         if (

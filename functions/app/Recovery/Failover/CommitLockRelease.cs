@@ -7,10 +7,10 @@ using Ham4Db.Functions.State.Recovery;
 namespace Ham4Db.Functions.Recovery.Failover;
 
 /// <summary>Ends the clients of a new primary if one of them, such as a backup, holds a lock that blocks every commit.</summary>
-public sealed class CommitLockRelease(AccessChecks access, FencedSessionFactory sessions)
+public sealed class CommitLockRelease(AccessChecks access, EpochSessionFactory sessions)
 {
     /// <summary>Runs after the promotion. The verification reports a lock that remains.</summary>
-    public async Task RunAsync(FencingToken ticket, InstanceKey primary, CancellationToken cancellationToken)
+    public async Task RunAsync(EpochTicket ticket, InstanceKey primary, CancellationToken cancellationToken)
     {
         var held = await access.CheckCommitLockAsync(primary, cancellationToken);
         if (held is not { Status: CheckStatus.Fail })
@@ -29,8 +29,7 @@ public sealed class CommitLockRelease(AccessChecks access, FencedSessionFactory 
             );
         }
         catch (Exception exception)
-            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
-            )
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
         {
             // The promotion stands.
         }

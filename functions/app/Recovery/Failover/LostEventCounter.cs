@@ -20,7 +20,7 @@ public sealed class LostEventCounter(EngineRegistry engines, Ham4DbOptions optio
         using var limit = new Deadline(Limit, time, cancellationToken);
         try
         {
-            await using var holder = await engines.For(part.Holder).OpenUnfencedAsync(part.Holder, Limit, limit.Token);
+            await using var holder = await engines.For(part.Holder).OpenUncheckedAsync(part.Holder, Limit, limit.Token);
             var count = await ReceivedEvents.CountAsync(
                 new SessionLog(holder, LogKind.Relay),
                 options.BinlogEventsChunkSize,

@@ -11,7 +11,7 @@ namespace Ham4Db.Functions.Recovery.Failover;
 /// <summary>Fences old primaries, and records a fence as done only if it is confirmed.</summary>
 public sealed class OldPrimaryFence(
     EngineRegistry engines,
-    FencedSessionFactory sessions,
+    EpochSessionFactory sessions,
     WriteFence fence,
     FleetStore store,
     RecoveryTimeline timeline,
@@ -22,7 +22,7 @@ public sealed class OldPrimaryFence(
 
     /// <summary>Fences a primary that answers.</summary>
     public async Task<StepResult> FenceLivingAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceKey key,
         string message,
         CancellationToken cancellationToken
@@ -48,7 +48,7 @@ public sealed class OldPrimaryFence(
     /// <param name="isDown">Its process is known to be gone, which confirms that it accepts no writes.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public Task<StepResult> FenceSilentAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         PlanStep step,
         bool isDown,
         CancellationToken cancellationToken
@@ -61,13 +61,13 @@ public sealed class OldPrimaryFence(
     }
 
     /// <summary>Fences the other servers that may be writable: earlier primaries and lost co-primaries.</summary>
-    public Task FenceFormerAsync(FencingToken ticket, RecoveryPlan plan, CancellationToken cancellationToken) =>
+    public Task FenceFormerAsync(EpochTicket ticket, RecoveryPlan plan, CancellationToken cancellationToken) =>
         Task.WhenAll(
             plan.Steps.Where(s => s.Kind == PlanStepKind.FenceOldPrimary && s.Target != plan.OldPrimary)
                 .Select(step => FenceFormerAsync(ticket, step, cancellationToken))
         );
 
-    private async Task FenceFormerAsync(FencingToken ticket, PlanStep step, CancellationToken cancellationToken)
+    private async Task FenceFormerAsync(EpochTicket ticket, PlanStep step, CancellationToken cancellationToken)
     {
         var members = await store.Members.ListAsync(ticket.ClusterId, cancellationToken);
         var member = members.FirstOrDefault(m => m.Key == step.Target);
@@ -77,7 +77,7 @@ public sealed class OldPrimaryFence(
     }
 
     private async Task<StepResult> RequestAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceKey key,
         string message,
         bool isDown,
@@ -99,7 +99,7 @@ public sealed class OldPrimaryFence(
         async Task SendAsync()
         {
             // The request uses a kept connection, which no lock protects, so the epoch is checked here.
-            await FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+            await EpochSession.EnsureInChargeAsync(store, ticket, cancellationToken);
             var isConfirmed = await engines.For(key).TryFenceAsync(key, timeout, cancellationToken);
             if (!isConfirmed && !isDown)
             {

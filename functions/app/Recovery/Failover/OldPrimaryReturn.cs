@@ -57,14 +57,14 @@ public sealed class OldPrimaryReturn(
     {
         var old = request.Primary;
         await agents.LoadForAsync([old]);
-        var timeout = Evidence.Patience(process, seenBy, FailoverTimeouts.DeadPrimary);
+        var timeout = ProbeTimeouts.Patience(process, seenBy, FailoverTimeouts.DeadPrimary);
         var answer = await engines.For(old).PingAsync(old, timeout, cancellationToken);
 
         // A login takes longer than a ping, so a short timeout proves nothing about a server that may be back.
         var mayBeBack =
             answer.Failure?.Kind == ProbeFailureKind.Timeout
             && (request.Outage is { IsProcessDown: true } || await HasRespondedAsync(request, cancellationToken));
-        return mayBeBack ? await engines.For(old).PingAsync(old, Evidence.Patient, cancellationToken) : answer;
+        return mayBeBack ? await engines.For(old).PingAsync(old, ProbeTimeouts.Patient, cancellationToken) : answer;
     }
 
     /// <summary>Compares the old primary with its replicas.</summary>

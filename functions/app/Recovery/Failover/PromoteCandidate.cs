@@ -17,7 +17,7 @@ public sealed class PromoteCandidate(
     BackgroundTasks background,
     EngineRegistry engines,
     PrimaryLock primaryLock,
-    FencedSessionFactory sessions,
+    EpochSessionFactory sessions,
     WriteFence fence,
     PrimaryAnnouncer announcer,
     TopologyReader reader,
@@ -60,7 +60,7 @@ public sealed class PromoteCandidate(
                     PromotedAtXid = xid,
                 };
             }
-            catch (RecoverySupersededException exception)
+            catch (RecoveryStoppedException exception)
             {
                 return PromotionResult.Of(StepResult.NotDone(exception.Message));
             }
@@ -158,7 +158,7 @@ public sealed class PromoteCandidate(
 
     private async Task<long?> CheckReplayAsync(
         RecoveryStepInput input,
-        FencedSession candidate,
+        EpochSession candidate,
         ReturnedState returned,
         CancellationToken cancellationToken
     )
@@ -179,7 +179,7 @@ public sealed class PromoteCandidate(
 
     private async Task GetReadyAsync(
         RecoveryStepInput input,
-        FencedSession candidate,
+        EpochSession candidate,
         PrimaryClaim claim,
         bool wasBegun,
         CancellationToken cancellationToken
@@ -210,7 +210,7 @@ public sealed class PromoteCandidate(
 
     private async Task CatchUpAsync(
         RecoveryStepInput input,
-        FencedSession candidate,
+        EpochSession candidate,
         InstanceSnapshot snapshot,
         CancellationToken cancellationToken
     )
@@ -267,7 +267,7 @@ public sealed class PromoteCandidate(
                 is { } ahead
         )
         {
-            throw new RecoverySupersededException(
+            throw new PromotionUnsafeException(
                 $"{ahead.Key} has received more from {plan.OldPrimary} than {candidate.Key}, which was not promoted."
             );
         }
@@ -293,7 +293,7 @@ public sealed class PromoteCandidate(
 
         if (answer is { IsAlive: true, IsWritable: null } && !input.Request.ReplacesLiving)
         {
-            throw new RecoverySupersededException(
+            throw new PromotionUnsafeException(
                 $"{old} responds again and may accept writes ({answer.Failure?.Message}); no replica was promoted."
             );
         }
@@ -305,7 +305,7 @@ public sealed class PromoteCandidate(
 
         if (!input.Request.ReplacesLiving && state != ReturnedState.Outdated)
         {
-            throw new RecoverySupersededException($"{old} responds again and accepts writes; no replica was promoted.");
+            throw new PromotionUnsafeException($"{old} responds again and accepts writes; no replica was promoted.");
         }
 
         await using var returned = await sessions.OpenAsync(input.Ticket, old, cancellationToken);
@@ -318,6 +318,6 @@ public sealed class PromoteCandidate(
         return state;
     }
 
-    private static RecoverySupersededException KeepsRole(InstanceKey old) =>
+    private static PromotionUnsafeException KeepsRole(InstanceKey old) =>
         new($"{old} responds again and has every transaction, so it keeps its role; no replica was promoted.");
 }

@@ -14,7 +14,7 @@ namespace Ham4Db.Functions.Recovery.Failover;
 /// </summary>
 public sealed class PromotionOutcomes(
     EngineRegistry engines,
-    FencedSessionFactory sessions,
+    EpochSessionFactory sessions,
     FleetStore store,
     TimeProvider time
 )
@@ -66,7 +66,7 @@ public sealed class PromotionOutcomes(
 
     /// <summary>The candidates that provably acknowledged no commit, whatever became of their promotions.</summary>
     public async Task<IReadOnlyList<InstanceKey>> FindStarvedAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         ClusterTopology topology,
         CancellationToken cancellationToken
     )
@@ -90,7 +90,7 @@ public sealed class PromotionOutcomes(
     {
         var steps = await store.Steps.ListAsync(input.Ticket.Uid, cancellationToken);
         var attempts = steps.FindAll(s => s.Step == RecoveryTimeline.Promote && s.Target == candidate);
-        var answer = await engines.For(candidate).PingAsync(candidate, Evidence.Patient, cancellationToken);
+        var answer = await engines.For(candidate).PingAsync(candidate, ProbeTimeouts.Patient, cancellationToken);
         if (answer.IsWritable == true || attempts.Exists(step => step is { EndedAt: not null, Error: "" }))
         {
             return StepOutcome.Done;
@@ -109,7 +109,7 @@ public sealed class PromotionOutcomes(
     /// <summary>Whether a candidate's process is gone, so that it accepts no writes whatever became of its promotion.</summary>
     public async Task<bool> IsDownAsync(InstanceKey candidate, CancellationToken cancellationToken)
     {
-        var answer = await engines.For(candidate).PingAsync(candidate, Evidence.Patient, cancellationToken);
+        var answer = await engines.For(candidate).PingAsync(candidate, ProbeTimeouts.Patient, cancellationToken);
         return answer.Failure is { Kind: ProbeFailureKind.Refused } or { IsDown: true };
     }
 
@@ -118,7 +118,7 @@ public sealed class PromotionOutcomes(
         var started = time.GetTimestamp();
         while (true)
         {
-            var answer = await engines.For(candidate).PingAsync(candidate, Evidence.Patient, cancellationToken);
+            var answer = await engines.For(candidate).PingAsync(candidate, ProbeTimeouts.Patient, cancellationToken);
             if (answer.IsWritable != false || time.GetElapsedTime(started) > LongestPromotion)
             {
                 return answer.IsWritable == true;
@@ -161,8 +161,7 @@ public sealed class PromotionOutcomes(
             return IsRuledOut(snapshot, input.Plan) ? StepOutcome.NotDone : StepOutcome.Unknown;
         }
         catch (Exception exception)
-            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
-            )
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
         {
             return StepOutcome.Unknown;
         }

@@ -11,7 +11,7 @@ public static class PromotionSequence
     /// <summary>Forgets the source, takes over the source side of semi-synchronous replication, and only then accepts writes.</summary>
     /// <exception cref="InstanceOperationException">The server refuses, or the claim was lost.</exception>
     public static Task RunAsync(
-        FencedSession candidate,
+        EpochSession candidate,
         RecoveryPlan plan,
         PrimaryClaim claim,
         CancellationToken cancellationToken
@@ -22,7 +22,7 @@ public static class PromotionSequence
         );
 
     private static async Task RunAsync(
-        FencedSession candidate,
+        EpochSession candidate,
         IInstanceSession session,
         RecoveryPlan plan,
         PrimaryClaim claim,
@@ -77,5 +77,5 @@ public static class PromotionSequence
         IDatabaseEngine engine,
         InstanceKey candidate,
         CancellationToken cancellationToken
-    ) => (await engine.PingAsync(candidate, Evidence.Patient, cancellationToken)).IsWritable == true;
+    ) => (await engine.PingAsync(candidate, ProbeTimeouts.Patient, cancellationToken)).IsWritable == true;
 }

@@ -18,7 +18,7 @@ public sealed class UndoFailover(
     EngineRegistry engines,
     TopologyReader reader,
     PrimaryLock primaryLock,
-    FencedSessionFactory guard,
+    EpochSessionFactory guard,
     WriteFence fence,
     SelfFencingWait selfFencing,
     RecoveryTimeline timeline,
@@ -65,7 +65,7 @@ public sealed class UndoFailover(
         {
             await claim.TakenAsync();
         }
-        catch (RecoverySupersededException exception)
+        catch (RecoveryStoppedException exception)
         {
             return new UndoResult(
                 MayHaveSuccessor: true,
@@ -76,7 +76,12 @@ public sealed class UndoFailover(
         // Held while it is looked at: the watch makes a demoted primary read-only under the same lock, and after this looks first whether it is still demoted.
         var (held, whyNot) = await TryHoldAsync(input.Ticket, old, cancellationToken);
         await using var _ = held;
-        var topology = await reader.ProbeAsync(input.Ticket.ClusterId, Evidence.Patient, dead: null, cancellationToken);
+        var topology = await reader.ProbeAsync(
+            input.Ticket.ClusterId,
+            ProbeTimeouts.Patient,
+            dead: null,
+            cancellationToken
+        );
         List<string> problems = [];
         var isOldIntact =
             topology.Members.GetValueOrDefault(old) is { IsLastCheckValid: true } returned
@@ -98,7 +103,7 @@ public sealed class UndoFailover(
                 // The fence waited in the suspended server's socket, and may have taken effect after the probe.
                 topology = await reader.ProbeAsync(
                     input.Ticket.ClusterId,
-                    Evidence.Patient,
+                    ProbeTimeouts.Patient,
                     dead: null,
                     cancellationToken
                 );
@@ -213,12 +218,12 @@ public sealed class UndoFailover(
     ) =>
         (
             await Task.WhenAll(
-                silent.Select(m => engines.For(m.Key).PingAsync(m.Key, Evidence.Patient, cancellationToken))
+                silent.Select(m => engines.For(m.Key).PingAsync(m.Key, ProbeTimeouts.Patient, cancellationToken))
             )
         ).Any(answer => answer.IsWritable == true);
 
-    private async Task<(FencedSession? Held, string WhyNot)> TryHoldAsync(
-        FencingToken ticket,
+    private async Task<(EpochSession? Held, string WhyNot)> TryHoldAsync(
+        EpochTicket ticket,
         InstanceKey key,
         CancellationToken cancellationToken
     )
@@ -228,8 +233,7 @@ public sealed class UndoFailover(
             return (await guard.OpenAsync(ticket, key, cancellationToken), "");
         }
         catch (Exception exception)
-            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
-            )
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
         {
             return (null, exception.Message);
         }
@@ -237,7 +241,7 @@ public sealed class UndoFailover(
 
     private async Task<IReadOnlyList<string>> MakeWritableAsync(
         RecoveryStepInput input,
-        FencedSession? old,
+        EpochSession? old,
         PrimaryClaim claim,
         string whyNot,
         CancellationToken cancellationToken
@@ -264,8 +268,7 @@ public sealed class UndoFailover(
             return [];
         }
         catch (Exception exception)
-            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
-            )
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
         {
             return [$"{key} could not be made writable again: {exception.Message}"];
         }

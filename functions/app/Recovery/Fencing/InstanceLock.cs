@@ -8,7 +8,7 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 /// <param name="isDoubtful">It may not answer, and counts only when it does.</param>
 /// <param name="ticket">The recovery that wants it.</param>
 /// <param name="engines">To connect.</param>
-internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToken ticket, EngineRegistry engines)
+internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, EpochTicket ticket, EngineRegistry engines)
     : IAsyncDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
@@ -16,7 +16,7 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
     // The session is kept alive while others use it.
     private readonly SemaphoreSlim _turn = new(1, 1);
     private Task _opening = Task.CompletedTask;
-    private IUnfencedSession? _session;
+    private IUncheckedSession? _session;
 
     /// <summary>The instance.</summary>
     public InstanceKey Key => key;
@@ -32,7 +32,7 @@ internal sealed class InstanceLock(InstanceKey key, bool isDoubtful, FencingToke
         _opening = UseAsync(
             async () =>
             {
-                _session = await engines.For(key).OpenUnfencedAsync(key, ConnectTimeout, cancellationToken);
+                _session = await engines.For(key).OpenUncheckedAsync(key, ConnectTimeout, cancellationToken);
                 _session.ActFor(ticket.Uid, ticket.Epoch);
                 await _session.LimitSilenceAsync(FailoverTimeouts.LockSessionIdle, cancellationToken);
                 IsHeld = await _session.TryLockAsync(PrimaryLock.Name, TimeSpan.Zero, cancellationToken);

@@ -31,7 +31,7 @@ public sealed class PrimaryLock(
     /// <param name="cancellationToken">Stops it.</param>
     /// <param name="quorum">The recovery's <see cref="RecoveryRequest.LockQuorum"/>.</param>
     public PrimaryClaim Begin(
-        FencingToken ticket,
+        EpochTicket ticket,
         IEnumerable<InstanceKey> doubtful,
         CancellationToken cancellationToken,
         int quorum = 0
@@ -49,7 +49,7 @@ public sealed class PrimaryLock(
         );
 
     private async Task<ClusterLocks> ListLocksAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         HashSet<InstanceKey> doubtful,
         CancellationToken cancellationToken
     )
@@ -74,7 +74,7 @@ public sealed class PrimaryLock(
     }
 
     // Agents also know of a newer recovery that this manager's store has missed.
-    private async Task<bool> SaveTermAsync(FencingToken ticket, ClusterState state, List<InstanceKey> servers)
+    private async Task<bool> SaveTermAsync(EpochTicket ticket, ClusterState state, List<InstanceKey> servers)
     {
         if (state.Term is not { IsProtected: true })
         {

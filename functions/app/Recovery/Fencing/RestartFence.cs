@@ -10,7 +10,7 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 internal static class RestartFence
 {
     /// <summary>Asks the old primary's agent, without waiting: its host may be dead.</summary>
-    public static void Begin(EngineRegistry engines, BackgroundTasks background, FencingToken ticket, InstanceKey key)
+    public static void Begin(EngineRegistry engines, BackgroundTasks background, EpochTicket ticket, InstanceKey key)
     {
         if (FindAgent(engines, key) is { } agent)
         {
@@ -50,7 +50,7 @@ internal static class RestartFence
     /// <returns>Problems to report.</returns>
     public static async Task<IReadOnlyList<string>> UndoAsync(
         EngineRegistry engines,
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceKey key,
         CancellationToken cancellationToken
     )
@@ -71,7 +71,7 @@ internal static class RestartFence
         }
     }
 
-    private static async Task HoldAsync(IStandbyRebuilder agent, FencingToken ticket, InstanceKey key)
+    private static async Task HoldAsync(IStandbyRebuilder agent, EpochTicket ticket, InstanceKey key)
     {
         try
         {
@@ -86,5 +86,5 @@ internal static class RestartFence
     private static IStandbyRebuilder? FindAgent(EngineRegistry engines, InstanceKey key) =>
         engines.For(key).SetBack is { } agent && agent.WhyNot(key) is null ? agent : null;
 
-    private static SetBackOrder OrderOf(FencingToken ticket) => new(ticket.Uid, ticket.Epoch, $"failover {ticket.Uid}");
+    private static SetBackOrder OrderOf(EpochTicket ticket) => new(ticket.Uid, ticket.Epoch, $"failover {ticket.Uid}");
 }

@@ -214,7 +214,7 @@ public sealed class SelfFencingWait(
         await agents.RefreshAsync(cancellationToken);
         var topology = await reader.ProbeAsync(
             input.Ticket.ClusterId,
-            Evidence.Patience(process, input.Request.SeenBy, FailoverTimeouts.Probe),
+            ProbeTimeouts.Patience(process, input.Request.SeenBy, FailoverTimeouts.Probe),
             key,
             cancellationToken
         );

@@ -17,7 +17,7 @@ public sealed class SupersededSessions(FleetStore store)
     /// <summary>Ends those on the server of a session.</summary>
     /// <returns>Whether there were any.</returns>
     /// <exception cref="RecoverySupersededException">The ticket itself is not in charge any more.</exception>
-    public async Task<bool> EndAsync(IUnfencedSession session, FencingToken ticket, CancellationToken cancellationToken)
+    public async Task<bool> EndAsync(IUncheckedSession session, EpochTicket ticket, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
         if (state.Epoch != ticket.Epoch)
@@ -38,7 +38,7 @@ public sealed class SupersededSessions(FleetStore store)
     }
 
     // By the id too: in another store, perhaps a copy of this one, the same epoch is another's.
-    private static IEnumerable<string> Marks(ClusterState state, FencingToken ticket) =>
+    private static IEnumerable<string> Marks(ClusterState state, EpochTicket ticket) =>
         from uid in state
             .RecentRecoveries.Select(r => r.Uid)
             .Take(EpochsBack)

@@ -23,8 +23,8 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
     /// <summary>Closes an instance as a step of a recovery.</summary>
     /// <exception cref="InstanceOperationException">It is not read-only.</exception>
     public async Task CloseAsync(
-        FencingToken ticket,
-        FencedSession instance,
+        EpochTicket ticket,
+        EpochSession instance,
         string step,
         string message,
         CancellationToken cancellationToken
@@ -41,7 +41,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
     }
 
     /// <summary>Records what can still write on a fenced instance, if anything.</summary>
-    public async Task RecordLeftAsync(FencingToken ticket, InstanceKey key, IReadOnlyList<string> left)
+    public async Task RecordLeftAsync(EpochTicket ticket, InstanceKey key, IReadOnlyList<string> left)
     {
         if (left.Count > 0)
         {
@@ -56,14 +56,14 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
     }
 
     /// <summary>
-    /// As <see cref="CloseAsync(FencingToken, FencedSession, string, string, CancellationToken)"/>, for a server that a person has given up. Where its commits wait, as with a full disk,
+    /// As <see cref="CloseAsync(EpochTicket, EpochSession, string, string, CancellationToken)"/>, for a server that a person has given up. Where its commits wait, as with a full disk,
     /// the switch to read-only waits behind them: it is left with the server, which takes it before any new commit when it goes on.
     /// </summary>
     /// <returns>Whether the server confirmed that it is read-only.</returns>
     /// <exception cref="InstanceOperationException">It refuses, and takes writes.</exception>
     public async Task<bool> CloseGivenUpAsync(
-        FencingToken ticket,
-        FencedSession instance,
+        EpochTicket ticket,
+        EpochSession instance,
         string message,
         CancellationToken cancellationToken
     )
@@ -96,7 +96,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
         await session.KillClientConnectionsAsync(cancellationToken);
         var events = await SwitchEventsAsync(session, enabled: false, cancellationToken);
         var left = (await session.KillClientConnectionsAsync(cancellationToken)).Left;
-        return [.. left.Append(events).Append(commits).Where(writers => writers.Length > 0)];
+        return [.. left.Append(events).Append(commits).OfType<string>()];
     }
 
     /// <summary>Withdraws fence requests that are still on their way, because the demotion that sent them has ended.</summary>
@@ -113,17 +113,17 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
     }
 
     /// <summary>Lets the scheduled events of a primary run again. That they do not is told, and never a reason to go without a primary.</summary>
-    public Task ResumeEventsAsync(FencingToken ticket, FencedSession primary, CancellationToken cancellationToken) =>
+    public Task ResumeEventsAsync(EpochTicket ticket, EpochSession primary, CancellationToken cancellationToken) =>
         primary.FollowUpAsync(session => ResumeEventsAsync(ticket, session, cancellationToken), cancellationToken);
 
     private async Task ResumeEventsAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         IInstanceSession primary,
         CancellationToken cancellationToken
     )
     {
         var problem = await SwitchEventsAsync(primary, enabled: true, cancellationToken);
-        if (problem.Length > 0)
+        if (problem is not null)
         {
             // This process may never have probed the old primary.
             var stored = await ReadEventsAsync(ticket.ClusterId, cancellationToken);
@@ -134,7 +134,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
             }
         }
 
-        if (problem.Length > 0)
+        if (problem is not null)
         {
             await timeline.RecordAsync(
                 ticket,
@@ -147,8 +147,8 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
     }
 
     /// <summary>Lets scheduled events write, or keeps them from it.</summary>
-    /// <returns>Why that could not be done, as a part of a list; empty when it was.</returns>
-    public static async Task<string> SwitchEventsAsync(
+    /// <returns>The failure, as an item of a list of what can still write; null after success.</returns>
+    public static async Task<string?> SwitchEventsAsync(
         IInstanceSession session,
         bool enabled,
         CancellationToken cancellationToken
@@ -157,7 +157,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
         try
         {
             await session.SetEventsAsync(enabled, cancellationToken);
-            return "";
+            return null;
         }
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
         {
@@ -169,12 +169,12 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
     public static string Describe(InstanceKey key, IReadOnlyList<string> left) =>
         $"{key} is read-only, but these can still write there: {string.Join("; ", left)}.";
 
-    private static async Task<string> BlockCommitsAsync(IInstanceSession session, CancellationToken cancellationToken)
+    private static async Task<string?> BlockCommitsAsync(IInstanceSession session, CancellationToken cancellationToken)
     {
         try
         {
             await session.BlockCommitsAsync(cancellationToken);
-            return "";
+            return null;
         }
         catch (InstanceOperationException exception)
         {
@@ -187,7 +187,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
     {
         try
         {
-            await using var second = await engines.For(key).OpenUnfencedAsync(key, ConnectTimeout, cancellationToken);
+            await using var second = await engines.For(key).OpenUncheckedAsync(key, ConnectTimeout, cancellationToken);
             await second.KillClientConnectionsAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)

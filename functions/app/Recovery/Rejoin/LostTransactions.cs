@@ -1,3 +1,4 @@
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
@@ -6,7 +7,6 @@ using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
-using Ham4Db.OpenGaussAgent.Protocol;
 
 namespace Ham4Db.Functions.Recovery.Rejoin;
 
@@ -68,7 +68,7 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
 
     /// <summary>Saves them before an operation that takes <c>force</c>, and throws if the operation must not continue.</summary>
     public async Task EnsureSavedAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceKey key,
         bool isForced,
         CancellationToken cancellationToken
@@ -91,7 +91,7 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
         CancellationToken cancellationToken
     )
     {
-        var topology = await reader.ProbeAsync(clusterId, Evidence.Patient, dead: null, cancellationToken);
+        var topology = await reader.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
         if (!topology.Members.TryGetValue(key, out var member))
         {
             return new("", IsComplete: false);
@@ -112,7 +112,7 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
         {
             OperationId = OperationOf(uid),
             Order = uid,
-            Action = OpenGaussAgent.Protocol.Action.Export,
+            Action = Agent.Protocol.Action.Export,
             Rebuild = isMySql
                 ? new() { SharedGtids = SharedGtids(primary, demotion, follows) }
                 : new() { Fork = Fork(member.Snapshot, primary, demotion) },

@@ -10,7 +10,7 @@ public static class NewestLog
     private const int Head = 5;
 
     /// <summary>What a server had when it began its newest binary log; empty where that cannot be read or tells nothing.</summary>
-    public static async Task<string> ReadBeginningAsync(IUnfencedSession session, CancellationToken cancellationToken)
+    public static async Task<string> ReadBeginningAsync(IUncheckedSession session, CancellationToken cancellationToken)
     {
         // The very first log file follows a reset of the server's history, so it does not show what the server started with.
         if (

@@ -12,7 +12,7 @@ public sealed class OldPrimaryHistory(FleetStore store, RejoinByPosition byPosit
 
     /// <summary>What a restored server has written under the GTIDs of transactions that it had lost; empty for nothing.</summary>
     public async Task<string> FindUsedAgainAsync(
-        IUnfencedSession old,
+        IUncheckedSession old,
         InstanceSnapshot mine,
         DemotedInstance demotion,
         CancellationToken cancellationToken
@@ -24,7 +24,7 @@ public sealed class OldPrimaryHistory(FleetStore store, RejoinByPosition byPosit
 
     /// <summary>What a server started with, if it is a replica that still lacks transactions of its own; otherwise null.</summary>
     public async Task<string?> FindStaleStartAsync(
-        IUnfencedSession old,
+        IUncheckedSession old,
         InstanceSnapshot mine,
         DemotedInstance demotion,
         CancellationToken cancellationToken
@@ -36,7 +36,7 @@ public sealed class OldPrimaryHistory(FleetStore store, RejoinByPosition byPosit
 
     /// <summary>The loss that a PostgreSQL server proves, in words; empty without proof.</summary>
     public async Task<string> ProveLossAsync(
-        IUnfencedSession old,
+        IUncheckedSession old,
         InstanceSnapshot mine,
         InstanceKey primary,
         DemotedInstance demotion,
@@ -57,7 +57,7 @@ public sealed class OldPrimaryHistory(FleetStore store, RejoinByPosition byPosit
 
     /// <summary>Whether it has committed without a replica since a restart, which resets the run-time settings.</summary>
     public async Task<bool> WroteAloneAsync(
-        IUnfencedSession old,
+        IUncheckedSession old,
         InstanceSnapshot mine,
         InstanceKey primary,
         DemotedInstance demotion,
@@ -113,7 +113,7 @@ public sealed class OldPrimaryHistory(FleetStore store, RejoinByPosition byPosit
     }
 
     private async Task<string> ReadBeginningAsync(
-        IUnfencedSession old,
+        IUncheckedSession old,
         InstanceSnapshot mine,
         DemotedInstance demotion,
         CancellationToken cancellationToken

@@ -20,7 +20,7 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
     /// <returns>The position, and whether what it wrote itself and has lost may follow there; or what it has alone, in words and, if that is proven, as an amount of transactions.</returns>
     public async Task<(BinlogCoordinates? Position, bool MayLackOwn, string OwnLog, string Lost)> FindAsync(
         string uid,
-        IUnfencedSession old,
+        IUncheckedSession old,
         InstanceKey primary,
         bool hasRestarted,
         CancellationToken cancellationToken
@@ -86,7 +86,7 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
     /// Counts the transactions in the newest log of a restarted server, up to a limit. That log began at the restart or
     /// later, when the successor no longer replicated from this server.
     /// </summary>
-    public async Task<int?> CountSinceStartAsync(IUnfencedSession old, int limit, CancellationToken cancellationToken)
+    public async Task<int?> CountSinceStartAsync(IUncheckedSession old, int limit, CancellationToken cancellationToken)
     {
         var snapshot = await old.ProbeAsync(cancellationToken);
         return snapshot is { IsReplica: false, BinlogPosition: { IsEmpty: false } end }
@@ -100,7 +100,7 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
     /// </summary>
     /// <exception cref="InstanceOperationException">The log cannot be read.</exception>
     private async Task<BinlogCoordinates?> FindChangeAfterRestartAsync(
-        IUnfencedSession old,
+        IUncheckedSession old,
         CancellationToken cancellationToken
     )
     {
@@ -127,7 +127,7 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
 
     // Every start begins a new log. Has this one the same number, then the server came back from a copy older than the one that was known, and writes other things under the same names.
     private static async Task<bool> BeganAnotherLogAsync(
-        IUnfencedSession old,
+        IUncheckedSession old,
         BinlogCoordinates known,
         CancellationToken cancellationToken
     ) =>
@@ -136,7 +136,7 @@ public sealed class RejoinByPosition(BinlogPositionMap place, PseudoGtidMatching
 
     /// <summary>How many changes follow a place in an instance's binary log; null when the log does not reach that far.</summary>
     private async Task<int?> CountOwnAsync(
-        IUnfencedSession old,
+        IUncheckedSession old,
         BinlogCoordinates from,
         int limit,
         CancellationToken cancellationToken

@@ -38,7 +38,7 @@ public sealed class RejoinByRebuild(
     /// <param name="isDown">It does not answer.</param>
     /// <param name="cancellationToken">Gives up; what was begun on the host goes on.</param>
     public async Task<RejoinReport> RunAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         DemotedInstance demotion,
         InstanceSnapshot old,
         InstanceSnapshot successor,
@@ -213,7 +213,7 @@ public sealed class RejoinByRebuild(
     // A successor that has restarted may have been restored, and the former primary may then hold the only copy of its
     // commits. A standby that has followed it since the failover could not stream from a restored one.
     private async Task<bool> KeepsItsCommitsAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceSnapshot successor,
         DemotedInstance demotion,
         CancellationToken cancellationToken
@@ -226,7 +226,7 @@ public sealed class RejoinByRebuild(
 
         var topology = await reader.ProbeAsync(
             ticket.ClusterId,
-            Evidence.Patient,
+            ProbeTimeouts.Patient,
             dead: demotion.Key,
             cancellationToken
         );
@@ -243,7 +243,7 @@ public sealed class RejoinByRebuild(
 
     // A fenced openGauss shows no settings, and its stored snapshot keeps those that it had as a primary.
     private async Task<bool> WaitedLastAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceSnapshot old,
         CancellationToken cancellationToken
     )
@@ -257,7 +257,7 @@ public sealed class RejoinByRebuild(
         return ClusterTopology.CommitsWait(old) && !old.SemiSync.GoesOnAlone;
     }
 
-    private async Task EnsureInChargeAsync(FencingToken ticket, CancellationToken cancellationToken)
+    private async Task EnsureInChargeAsync(EpochTicket ticket, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
         if (state.Epoch != ticket.Epoch)

@@ -19,7 +19,7 @@ namespace Ham4Db.Functions.Recovery.Rejoin;
 public sealed class RejoinOldPrimary(
     FleetStore store,
     TopologyReader reader,
-    FencedSessionFactory sessions,
+    EpochSessionFactory sessions,
     EngineRegistry engines,
     ReplicationCredentialSource credentials,
     BinlogPositionMap place,
@@ -70,7 +70,7 @@ public sealed class RejoinOldPrimary(
     /// <param name="setBackWait">Bound for the wait for one that is set back on its host.</param>
     /// <param name="cancellationToken">Stops the rejoin.</param>
     public async Task<RejoinReport> RejoinAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceKey key,
         InstanceKey primary,
         bool start,
@@ -99,7 +99,7 @@ public sealed class RejoinOldPrimary(
             {
                 return new RejoinReport(key, "", "");
             }
-            if (StaleRejoin.Explain(found, await ProbeAsync(primary, cancellationToken)) is { Length: > 0 } stale)
+            if (StaleRejoin.FindObjection(found, await ProbeAsync(primary, cancellationToken)) is { } stale)
             {
                 throw new InstanceOperationException(stale);
             }
@@ -236,8 +236,7 @@ public sealed class RejoinOldPrimary(
             return new RejoinReport(key, "", "");
         }
         catch (Exception exception)
-            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
-            )
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
         {
             return new RejoinReport(key, $"{key} did not rejoin: {exception.Message}", ErrantGtidSet: null);
         }
@@ -288,7 +287,7 @@ public sealed class RejoinOldPrimary(
 
     // It was stopped to be set back, and the process that did so has died or given up.
     private async Task<RejoinReport> GoOnAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceKey key,
         InstanceKey primary,
         TimeSpan setBackWait,
@@ -319,11 +318,7 @@ public sealed class RejoinOldPrimary(
     }
 
     /// <summary>Whether a process died while this server fetched what it had lost, under another number than its own: then it has that back, and has to begin again.</summary>
-    private async Task<bool> WasFetchingAsync(
-        FencingToken ticket,
-        FencedSession old,
-        CancellationToken cancellationToken
-    )
+    private async Task<bool> WasFetchingAsync(EpochTicket ticket, EpochSession old, CancellationToken cancellationToken)
     {
         var known = (await reader.ReadAsync(ticket.ClusterId, cancellationToken))
             .Members.GetValueOrDefault(old.Key)
@@ -344,7 +339,7 @@ public sealed class RejoinOldPrimary(
     }
 
     private async Task<ClusterState> ReadOwnStateAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceKey key,
         CancellationToken cancellationToken
     )
@@ -368,7 +363,7 @@ public sealed class RejoinOldPrimary(
     }
 
     private async Task<bool> UsesPositionsAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceSnapshot mine,
         InstanceSnapshot theirs,
         CancellationToken cancellationToken
@@ -378,9 +373,9 @@ public sealed class RejoinOldPrimary(
         || await place.FindAsync(ticket.Uid, mine.Key, cancellationToken) is not null;
 
     private async Task<RejoinReport> RejoinByPositionAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         DemotedInstance demotion,
-        FencedSession server,
+        EpochSession server,
         InstanceSnapshot mine,
         InstanceSnapshot theirs,
         bool start,
@@ -444,7 +439,7 @@ public sealed class RejoinOldPrimary(
     }
 
     private async Task RepointAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         IInstanceSession old,
         InstanceSnapshot mine,
         InstanceSnapshot theirs,

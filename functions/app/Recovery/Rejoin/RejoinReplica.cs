@@ -21,7 +21,7 @@ public sealed class RejoinReplica(
     FleetStore store,
     TopologyReader reader,
     EngineRegistry engines,
-    FencedSessionFactory sessions,
+    EpochSessionFactory sessions,
     BinlogPositionMap place,
     Ham4DbOptions options,
     TimeProvider time
@@ -34,9 +34,9 @@ public sealed class RejoinReplica(
     public async Task<RejoinReport> RunAsync(RejoinRequest request, CancellationToken cancellationToken)
     {
         var problem = await TryAsync(request, cancellationToken);
-        if (problem.Length == 0)
+        if (problem is null)
         {
-            return new RejoinReport(request.Key, problem, ErrantGtidSet: null);
+            return new RejoinReport(request.Key, Problem: "", ErrantGtidSet: null);
         }
 
         await store.Audit.AddAsync(
@@ -89,8 +89,8 @@ public sealed class RejoinReplica(
         return isAhead ? former.Key : null;
     }
 
-    /// <returns>Why it does not follow; empty when it does.</returns>
-    private async Task<string> TryAsync(RejoinRequest request, CancellationToken cancellationToken)
+    /// <returns>Why it does not follow the primary; null if it does.</returns>
+    private async Task<string?> TryAsync(RejoinRequest request, CancellationToken cancellationToken)
     {
         var (ticket, key, primary) = (request.Ticket, request.Key, request.Primary);
         try
@@ -105,7 +105,7 @@ public sealed class RejoinReplica(
             var source = await reader.SourceOfAsync(ticket.ClusterId, mine, cancellationToken);
             if (source == primary)
             {
-                return "";
+                return null;
             }
             if (source is { } other && topology.Members.TryGetValue(other, out var member) && !member.IsDemoted)
             {
@@ -121,7 +121,7 @@ public sealed class RejoinReplica(
             {
                 return $"{primary} does not respond.";
             }
-            if (StaleRejoin.Explain(mine, theirs) is { Length: > 0 } stale)
+            if (StaleRejoin.FindObjection(mine, theirs) is { } stale)
             {
                 throw new InstanceOperationException(stale);
             }
@@ -133,7 +133,7 @@ public sealed class RejoinReplica(
                     )
                     ?.GtidSet
                 ?? "";
-            if (WhyNot(mine, theirs, topology, promotedAt) is { Length: > 0 } reason)
+            if (WhyNot(mine, theirs, topology, promotedAt) is { } reason)
             {
                 return $"{key} does not follow {primary}: {reason}.";
             }
@@ -151,17 +151,16 @@ public sealed class RejoinReplica(
                 },
                 cancellationToken
             );
-            return "";
+            return null;
         }
         catch (Exception exception)
-            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
-            )
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
         {
             return $"{key} does not follow {primary}: {exception.Message}";
         }
     }
 
-    private string WhyNot(InstanceSnapshot mine, InstanceSnapshot theirs, ClusterTopology topology, string promotedAt)
+    private string? WhyNot(InstanceSnapshot mine, InstanceSnapshot theirs, ClusterTopology topology, string promotedAt)
     {
         var (can, reason) = ReplicationCompatibility.CanReplicateFrom(
             new ClusterMember { Snapshot = mine },
@@ -174,7 +173,7 @@ public sealed class RejoinReplica(
         }
         if (mine.GtidKind == GtidKind.None || mine.GtidKind != theirs.GtidKind)
         {
-            return "";
+            return null;
         }
         if (mine.Replication is { UsesGtid: true } && ReplicationCompatibility.NeedsPurged(mine, theirs))
         {
@@ -183,11 +182,11 @@ public sealed class RejoinReplica(
         var alone = ErrantTransactions
             .OfAbsentReplica(OtherSources.Exclude(mine, theirs), theirs, promotedAt)
             .ToString()!;
-        return alone.Length == 0 ? "" : $"it has transactions that {theirs.Key} never had: {alone}";
+        return alone.Length == 0 ? null : $"it has transactions that {theirs.Key} never had: {alone}";
     }
 
     private async Task MoveAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         IInstanceSession replica,
         ReplicationStatus status,
         InstanceKey primary,

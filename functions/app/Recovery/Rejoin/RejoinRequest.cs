@@ -6,7 +6,7 @@ namespace Ham4Db.Functions.Recovery.Rejoin;
 /// <param name="Ticket">The recovery that demoted the instance.</param>
 /// <param name="Key">The instance that was left behind.</param>
 /// <param name="Primary">The cluster's primary.</param>
-public sealed record RejoinRequest(FencingToken Ticket, InstanceKey Key, InstanceKey Primary)
+public sealed record RejoinRequest(EpochTicket Ticket, InstanceKey Key, InstanceKey Primary)
 {
     /// <summary>It was never the primary: it is a replica that was away when its source lost the role.</summary>
     public bool IsReplica { get; init; }

@@ -14,7 +14,7 @@ namespace Ham4Db.Functions.Recovery.Repair;
 public sealed class ExecuteRepair(
     TopologyReader reader,
     PrimaryLock primaryLock,
-    FencedSessionFactory guard,
+    EpochSessionFactory guard,
     ReplicaMover mover,
     InstanceRepair instances,
     Ham4DbOptions options
@@ -36,7 +36,7 @@ public sealed class ExecuteRepair(
                 await claim.TakenAsync();
             }
         }
-        catch (RecoverySupersededException exception)
+        catch (RecoveryStoppedException exception)
         {
             return new RepairResult(IsDone: false, [], [exception.Message]);
         }
@@ -129,8 +129,7 @@ public sealed class ExecuteRepair(
             return MoveResult.Moved;
         }
         catch (Exception exception)
-            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
-            )
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
         {
             return new MoveResult(exception.Message, IsLost: true);
         }
@@ -185,7 +184,7 @@ public sealed class ExecuteRepair(
     {
         var topology = await reader.ProbeAsync(
             input.Ticket.ClusterId,
-            Evidence.Patient,
+            ProbeTimeouts.Patient,
             dead: null,
             cancellationToken,
             isWithoutDemoted: true

@@ -12,7 +12,7 @@ namespace Ham4Db.Functions.Recovery.Repair;
 /// <summary>Steps of a repair that stop or start a whole instance.</summary>
 public sealed class InstanceRepair(
     EngineRegistry engines,
-    FencedSessionFactory guard,
+    EpochSessionFactory guard,
     RecoveryTimeline timeline,
     FleetStore store,
     TimeProvider time
@@ -34,7 +34,7 @@ public sealed class InstanceRepair(
     {
         // Long may have passed since it was planned, above all in a second run.
         var stays = input.Plan!.Candidate!.Value;
-        if ((await engines.For(stays).PingAsync(stays, Evidence.Patient, cancellationToken)).IsWritable != true)
+        if ((await engines.For(stays).PingAsync(stays, ProbeTimeouts.Patient, cancellationToken)).IsWritable != true)
         {
             throw new InstanceOperationException(
                 $"{stays} no longer reports that it accepts writes, so {step.Target} was not stopped."
@@ -118,7 +118,7 @@ public sealed class InstanceRepair(
 
     // A run whose process died may have asked its agent already: one of both is refused, and what has become of the instance tells.
     private async Task<bool> IsStoppedAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         IDatabaseEngine engine,
         InstanceKey key,
         CancellationToken cancellationToken
@@ -130,13 +130,13 @@ public sealed class InstanceRepair(
             await Task.Delay(LookEvery, time, cancellationToken)
         )
         {
-            await FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+            await EpochSession.EnsureInChargeAsync(store, ticket, cancellationToken);
             if (await engine.TryFenceAsync(key, StopTime, cancellationToken))
             {
                 return true;
             }
             if (
-                (await engine.ProbeAsync(key, Evidence.Patient, cancellationToken)).Snapshot is
+                (await engine.ProbeAsync(key, ProbeTimeouts.Patient, cancellationToken)).Snapshot is
                 { IsReadOnly: true, Condition.State: ServerState.Fenced }
             )
             {

@@ -17,7 +17,7 @@ public sealed class PrepareRepair(TopologyReader reader, GateCheck gate, Ham4DbO
         var request = input.Request;
         var topology = await reader.ProbeAsync(
             input.Ticket.ClusterId,
-            Evidence.Patient,
+            ProbeTimeouts.Patient,
             dead: null,
             context.CancellationToken,
             isWithoutDemoted: request.Kind == RecoveryKind.ReadOnlyPrimary

@@ -26,8 +26,8 @@ public sealed class AcknowledgerRescue(EngineRegistry engines, RecoveryTimeline 
     /// <param name="cancellationToken">Gives up.</param>
     public async Task WatchAsync(
         Task moving,
-        FencedSession replica,
-        FencingToken ticket,
+        EpochSession replica,
+        EpochTicket ticket,
         PlanStep step,
         CancellationToken cancellationToken
     )
@@ -57,8 +57,7 @@ public sealed class AcknowledgerRescue(EngineRegistry engines, RecoveryTimeline 
             await timeline.StepAsync(ticket, Step, step.Target, message, EndClientsAsync, cancellationToken);
         }
         catch (Exception exception)
-            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
-            )
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
         {
             // The timeline has the error, and the move reports its own outcome.
         }
@@ -68,7 +67,7 @@ public sealed class AcknowledgerRescue(EngineRegistry engines, RecoveryTimeline 
             await replica.EnsureInChargeAsync(cancellationToken);
             await using var second = await engines
                 .For(step.Target)
-                .OpenUnfencedAsync(step.Target, Evidence.Patient, cancellationToken);
+                .OpenUncheckedAsync(step.Target, ProbeTimeouts.Patient, cancellationToken);
             var clients = await second.KillClientConnectionsAsync(cancellationToken);
             if (clients.Left.Count > 0)
             {

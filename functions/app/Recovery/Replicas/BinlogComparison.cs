@@ -23,7 +23,7 @@ public static class BinlogComparison
     {
         try
         {
-            await using var session = await engine.OpenUnfencedAsync(
+            await using var session = await engine.OpenUncheckedAsync(
                 primary,
                 FailoverTimeouts.Probe,
                 cancellationToken

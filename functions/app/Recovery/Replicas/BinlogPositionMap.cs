@@ -23,9 +23,9 @@ public sealed class BinlogPositionMap(FleetStore store, RecoveryTimeline timelin
     /// <param name="fetched">Where in the old primary's log it stands, if it got there by the log of another; null where it says so itself.</param>
     /// <param name="cancellationToken">Stops it.</param>
     public async Task FixAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceKey old,
-        FencedSession candidate,
+        EpochSession candidate,
         BinlogCoordinates? fetched,
         CancellationToken cancellationToken
     )
@@ -68,7 +68,7 @@ public sealed class BinlogPositionMap(FleetStore store, RecoveryTimeline timelin
     /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="InstanceOperationException">It cannot be told where it goes on, or the server refuses.</exception>
     public async Task MoveAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         IInstanceSession replica,
         InstanceKey source,
         CancellationToken untilItStands,

@@ -14,7 +14,7 @@ namespace Ham4Db.Functions.Recovery.Replicas;
 /// <summary>Detaches replicas that a failover leaves behind, so that none follows the old primary again by accident when that is back.</summary>
 public sealed class LostReplicaDetacher(
     TopologyReader reader,
-    FencedSessionFactory guard,
+    EpochSessionFactory guard,
     Ham4DbOptions options,
     FleetStore store
 )
@@ -82,7 +82,7 @@ public sealed class LostReplicaDetacher(
             // An unreachable replica cannot be detached, so it gets a downtime.
             return "";
         }
-        catch (Exception exception) when (exception is InstanceOperationException or RecoverySupersededException)
+        catch (Exception exception) when (exception is InstanceOperationException or RecoveryStoppedException)
         {
             return $"{key} was left behind and could not be detached: {exception.Message}";
         }
@@ -108,7 +108,7 @@ public sealed class LostReplicaDetacher(
 
     // With its receiver stopped it follows no source either, and keeps its relay log. MariaDB keeps it only without GTID positioning.
     private static async Task<string> KeepRelayLogAsync(
-        FencedSession replica,
+        EpochSession replica,
         InstanceKey source,
         CancellationToken cancellationToken
     )

@@ -32,7 +32,7 @@ public sealed class ReplicationCredentialSource(EngineRegistry engines, Ham4DbOp
             {
                 await using var session = await engines
                     .For(member.Key)
-                    .OpenUnfencedAsync(member.Key, TimeSpan.FromSeconds(2), cancellationToken);
+                    .OpenUncheckedAsync(member.Key, TimeSpan.FromSeconds(2), cancellationToken);
                 if (await session.ReadReplicationCredentialsAsync(cancellationToken) is { } found)
                 {
                     return found;

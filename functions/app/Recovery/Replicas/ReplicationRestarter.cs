@@ -6,21 +6,21 @@ using Ham4Db.Functions.State.Recovery;
 namespace Ham4Db.Functions.Recovery.Replicas;
 
 /// <summary>Undoes the cutting off of replicas when a recovery does not go on.</summary>
-public sealed class ReplicationRestarter(FencedSessionFactory guard)
+public sealed class ReplicationRestarter(EpochSessionFactory guard)
 {
     /// <summary>Starts replication on the given replicas.</summary>
     /// <returns>What went wrong, a sentence each.</returns>
     public async Task<IReadOnlyList<string>> RestartAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         IEnumerable<InstanceKey> replicas,
         CancellationToken cancellationToken
     )
     {
         var problems = await Task.WhenAll(replicas.Select(key => RestartAsync(ticket, key, cancellationToken)));
-        return [.. problems.Where(p => p.Length > 0)];
+        return [.. problems.OfType<string>()];
     }
 
-    private async Task<string> RestartAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken)
+    private async Task<string?> RestartAsync(EpochTicket ticket, InstanceKey key, CancellationToken cancellationToken)
     {
         try
         {
@@ -31,11 +31,10 @@ public sealed class ReplicationRestarter(FencedSessionFactory guard)
                 session => session.StartReplicationAsync(cancellationToken),
                 cancellationToken
             );
-            return "";
+            return null;
         }
         catch (Exception exception)
-            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
-            )
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
         {
             return $"Replication on {key} could not be started again: {exception.Message}";
         }

@@ -20,10 +20,10 @@ public sealed class RepointReplicas(ReplicaMover mover, LostReplicaDetacher deta
 
     /// <summary>Points the replicas of a plan at their new sources. With <paramref name="go"/> their sessions are opened now, and they move when it says so.</summary>
     public async Task<RepointResult> RepointAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         RecoveryPlan plan,
         CancellationToken cancellationToken,
-        Func<FencedSession, Task<bool>>? go = null
+        Func<EpochSession, Task<bool>>? go = null
     )
     {
         List<(InstanceKey Replica, MoveResult Result)> moved = [];

@@ -7,4 +7,4 @@ namespace Ham4Db.Functions.State.Operations;
 /// <param name="Ticket">The right to change the cluster.</param>
 /// <param name="Order">What was asked for.</param>
 /// <param name="Plan">The plan to execute; null while there is none.</param>
-public sealed record OperationStepInput(FencingToken Ticket, OperationOrder Order, OperationPlan? Plan = null);
+public sealed record OperationStepInput(EpochTicket Ticket, OperationOrder Order, OperationPlan? Plan = null);

@@ -6,7 +6,7 @@ namespace Ham4Db.Functions.State.Recovery;
 /// <param name="Ticket">The right to change the cluster.</param>
 /// <param name="Request">What was asked for.</param>
 /// <param name="Plan">The plan to execute; null while there is none.</param>
-public sealed record RecoveryStepInput(FencingToken Ticket, RecoveryRequest Request, RecoveryPlan? Plan = null)
+public sealed record RecoveryStepInput(EpochTicket Ticket, RecoveryRequest Request, RecoveryPlan? Plan = null)
 {
     /// <summary>The process that prepared the plan.</summary>
     public string PreparedBy { get; init; } = "";

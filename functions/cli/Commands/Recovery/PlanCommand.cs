@@ -39,17 +39,17 @@ internal static class PlanCommand
                 var next = run.Parsed.GetResult(takeover) is { Tokens: [{ Value: "auto" }] }
                     ? null
                     : run.Parsed.GetValue(takeover);
-                var isTakeover = run.Parsed.GetResult(takeover) is not null;
+                var isSwitchover = run.Parsed.GetResult(takeover) is not null;
                 var answer = run.Parsed.GetValue(snapshot) is { } file
                     ? await SnapshotOption.AnswerAsync(
                         file,
-                        fleet => Answer(fleet, run.Parsed.GetValue(cluster), isTakeover, lost, next),
+                        fleet => Answer(fleet, run.Parsed.GetValue(cluster), isSwitchover, lost, next),
                         cancellationToken
                     )
                     : await AskAsync(
                         run.Api,
                         run.Parsed.GetRequiredValue(cluster),
-                        isTakeover,
+                        isSwitchover,
                         lost,
                         next,
                         cancellationToken
@@ -74,13 +74,13 @@ internal static class PlanCommand
     private static async Task<ApiAnswer> AskAsync(
         ApiClient api,
         string hint,
-        bool isTakeover,
+        bool isSwitchover,
         InstanceAddress? failed,
         InstanceAddress? designated,
         CancellationToken cancellationToken
     )
     {
-        var question = isTakeover
+        var question = isSwitchover
             ? "?takeover=" + Uri.EscapeDataString(designated?.ToString() ?? "auto")
             : "?failed="
                 + Uri.EscapeDataString((failed ?? await FindPrimaryAsync(api, hint, cancellationToken)).ToString());
@@ -90,7 +90,7 @@ internal static class PlanCommand
     private static string Answer(
         SnapshotFleet fleet,
         string? hint,
-        bool isTakeover,
+        bool isSwitchover,
         InstanceAddress? failed,
         InstanceAddress? designated
     )
@@ -100,7 +100,7 @@ internal static class PlanCommand
             hint is not null ? fleet.Find(hint)
             : named is not null ? fleet.Of(named.Host, named.Port)
             : fleet.Only;
-        if (isTakeover)
+        if (isSwitchover)
         {
             return designated is null
                 ? SnapshotFleet.TakesOver(view)

@@ -148,7 +148,7 @@ public sealed class KeyValueTests
         var keys = await AddAsync(host, "127.0.0.", "shop");
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores")).Ok;
         var (old, version) = await host.Store.PrimaryEndpoints.FindAsync("mysql/master/shop", ApiHost.Cancellation);
-        var plan = RecoveryPlanner.PlanTakeover(
+        var plan = RecoveryPlanner.PlanSwitchover(
             await host.Service<TopologyReader>().ReadAsync(old!.ClusterId, ApiHost.Cancellation),
             Policies.ForRecovery(new(), new ClusterTopology("c", [])),
             keys[1],

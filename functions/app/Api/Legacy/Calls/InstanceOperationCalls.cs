@@ -87,7 +87,7 @@ internal sealed class InstanceOperationCalls(
     public async Task<LegacyAnswer> RestartStatementsAsync(LegacyCall call)
     {
         var key = (await targets.InstanceAsync(call)).Key;
-        await using var session = await engines.For(key).OpenUnfencedAsync(key, ConnectTimeout, call.Cancellation);
+        await using var session = await engines.For(key).OpenUncheckedAsync(key, ConnectTimeout, call.Cancellation);
         return LegacyAnswer.Ok(
             $"Replication restart statements: {key}",
             await session.Binlog.GetRestartStatementsAsync(call.Query("q"), call.Cancellation)

@@ -24,8 +24,8 @@ internal sealed class RecoveryCalls(
             Change("recover/{host}/{port}/{designatedHost}/{designatedPort}", RecoverAsync),
             Change("recover-lite/{host}/{port}", RecoverWithoutHooksAsync),
             Change("recover-lite/{host}/{port}/{designatedHost}/{designatedPort}", RecoverWithoutHooksAsync),
-            .. Takeovers("graceful-master-takeover", TakeOverAsync),
-            .. Takeovers("graceful-master-takeover-auto", TakeOverByItselfAsync),
+            .. Takeovers("graceful-master-takeover", SwitchOverAsync),
+            .. Takeovers("graceful-master-takeover-auto", SwitchOverToBestAsync),
             Change("force-master-failover/{hint}", ForceAsync),
             Change("force-master-failover/{host}/{port}", ForceAsync),
             Change("force-master-takeover/{hint}/{designatedHost}/{designatedPort}", ForceAsync),
@@ -66,9 +66,9 @@ internal sealed class RecoveryCalls(
         };
     }
 
-    public Task<LegacyAnswer> TakeOverAsync(LegacyCall call) => TakeOverAsync(call, isAutomatic: false);
+    public Task<LegacyAnswer> SwitchOverAsync(LegacyCall call) => SwitchOverAsync(call, isAutomatic: false);
 
-    public Task<LegacyAnswer> TakeOverByItselfAsync(LegacyCall call) => TakeOverAsync(call, isAutomatic: true);
+    public Task<LegacyAnswer> SwitchOverToBestAsync(LegacyCall call) => SwitchOverAsync(call, isAutomatic: true);
 
     /// <summary>Failover without a wish and takeover with one: to orchestrator's clients two calls, to the planner one.</summary>
     public async Task<LegacyAnswer> ForceAsync(LegacyCall call)
@@ -90,7 +90,7 @@ internal sealed class RecoveryCalls(
     /// <summary>Hands the role of the cluster's primary over to the instance of <c>{host}/{port}</c>.</summary>
     public async Task<LegacyAnswer> TakeOverToAsync(LegacyCall call)
     {
-        var wanted = recoveries.TakeOverAsync(
+        var wanted = recoveries.SwitchOverAsync(
             await targets.ClusterAsync(call),
             await targets.KeyAsync(call),
             isAutomatic: true,
@@ -149,10 +149,10 @@ internal sealed class RecoveryCalls(
 
     private static string Errors(OperationRun run) => string.Join(' ', run.Errors);
 
-    private async Task<LegacyAnswer> TakeOverAsync(LegacyCall call, bool isAutomatic)
+    private async Task<LegacyAnswer> SwitchOverAsync(LegacyCall call, bool isAutomatic)
     {
         var cluster = await targets.ClusterAsync(call);
-        var wanted = recoveries.TakeOverAsync(
+        var wanted = recoveries.SwitchOverAsync(
             cluster,
             await targets.DesignatedAsync(call),
             isAutomatic,

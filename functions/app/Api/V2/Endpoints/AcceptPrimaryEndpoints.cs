@@ -42,7 +42,7 @@ internal sealed class AcceptPrimaryEndpoints(
             throw OperationException.Refused($"{key} is not a demoted primary, so there is nothing to accept.");
         }
 
-        var topology = await reader.ProbeAsync(clusterId, Evidence.Patient, dead: null, cancellationToken);
+        var topology = await reader.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
         EnsureOnlyWriter(topology, key);
         var accept = AcceptPrimary.Of(topology, key, state.Epoch);
         var view = new AcceptedPrimaryView(

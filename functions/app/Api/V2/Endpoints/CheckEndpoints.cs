@@ -48,7 +48,12 @@ internal sealed class CheckEndpoints(
     {
         var record = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
         var view = await reader.ReadAsync(record, cancellationToken);
-        var topology = await topologies.ProbeAsync(record.ClusterId, Evidence.Patient, dead: null, cancellationToken);
+        var topology = await topologies.ProbeAsync(
+            record.ClusterId,
+            ProbeTimeouts.Patient,
+            dead: null,
+            cancellationToken
+        );
         var global = await store.GlobalSwitch.GetAsync(cancellationToken);
         var hold = view.IsStale
             ? new FailoverHold("No manager has probed the cluster recently. See the service's log.", "")

@@ -7,7 +7,7 @@ using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Recovery.Takeover;
+using Ham4Db.Functions.Recovery.Switchovers;
 using Ham4Db.Functions.Services;
 using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.Store;

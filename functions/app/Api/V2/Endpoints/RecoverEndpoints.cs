@@ -3,7 +3,7 @@ using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Recovery.Takeover;
+using Ham4Db.Functions.Recovery.Switchovers;
 using Ham4Db.Functions.Services;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Operations;
@@ -33,7 +33,7 @@ internal sealed class RecoverEndpoints(
                 EndpointDoc.Starting<RecoveryPlan>(typeof(RecoverBody), isOptional: true)
             );
         group
-            .MapPost("/clusters/{id}/takeover", TakeOverAsync)
+            .MapPost("/clusters/{id}/takeover", SwitchOverAsync)
             .Named(
                 "TakeOver",
                 "Starts a switchover: a healthy primary is replaced by a replica.",
@@ -123,7 +123,7 @@ internal sealed class RecoverEndpoints(
         );
     }
 
-    public async Task<IResult> TakeOverAsync(string id, HttpContext context, CancellationToken cancellationToken)
+    public async Task<IResult> SwitchOverAsync(string id, HttpContext context, CancellationToken cancellationToken)
     {
         var body = await V2Body.ReadAsync(
             context.Request,
@@ -138,7 +138,7 @@ internal sealed class RecoverEndpoints(
             cluster,
             (view, wanted) =>
                 preflight.PlanAsync(view.Topology, SwitchoverChoice.Of(wanted.Recovery!), cancellationToken),
-            recoveries.TakeOverAsync(cluster, to, body.Auto, budget, context.Caller(), cancellationToken),
+            recoveries.SwitchOverAsync(cluster, to, body.Auto, budget, context.Caller(), cancellationToken),
             context,
             cancellationToken
         );

@@ -10,7 +10,7 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Recovery.Fencing;
 
 /// <summary>Opens sessions that hold the cluster's lock on the server.</summary>
-public sealed class FencedSessionFactory(
+public sealed class EpochSessionFactory(
     EngineRegistry engines,
     AgentDirectory agents,
     FleetStore store,
@@ -34,14 +34,14 @@ public sealed class FencedSessionFactory(
     /// <summary>Opens an instance for changes.</summary>
     /// <exception cref="InstanceUnreachableException">It cannot be reached.</exception>
     /// <exception cref="RecoverySupersededException">Another operator holds it.</exception>
-    public Task<FencedSession> OpenAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken) =>
+    public Task<EpochSession> OpenAsync(EpochTicket ticket, InstanceKey key, CancellationToken cancellationToken) =>
         OpenAsync(ticket, key, endsOwn: false, InCharge(ticket), cancellationToken);
 
     /// <summary>Opens an instance for a rejoin, which may go on after its recovery for as long as the epoch stays.</summary>
     /// <exception cref="InstanceUnreachableException">It cannot be reached.</exception>
     /// <exception cref="RecoverySupersededException">Another operator holds it.</exception>
-    public Task<FencedSession> OpenForRejoinAsync(
-        FencingToken ticket,
+    public Task<EpochSession> OpenForRejoinAsync(
+        EpochTicket ticket,
         InstanceKey key,
         CancellationToken cancellationToken
     )
@@ -62,7 +62,7 @@ public sealed class FencedSessionFactory(
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The session, and whether it holds the lock.</returns>
     /// <exception cref="InstanceUnreachableException">It cannot be reached.</exception>
-    public async Task<(FencedSession Session, bool HasLock)> OpenWhileAsync(
+    public async Task<(EpochSession Session, bool HasLock)> OpenWhileAsync(
         string clusterId,
         InstanceKey key,
         Func<ClusterState, string?> whyNot,
@@ -75,9 +75,9 @@ public sealed class FencedSessionFactory(
         {
             // If this process is suspended after a check, the server closes the session before a late change.
             await session.LimitSilenceAsync(FailoverTimeouts.PromotionSessionIdle, cancellationToken);
-            var ticket = new FencingToken(clusterId, Uid: "", Epoch: 0);
+            var ticket = new EpochTicket(clusterId, Uid: "", Epoch: 0);
             var hasLock = await session.TryLockAsync(ticket.LockName, lockWait, cancellationToken);
-            return (new FencedSession(session, ticket, While(clusterId, whyNot), timeline), hasLock);
+            return (new EpochSession(session, ticket, While(clusterId, whyNot), timeline), hasLock);
         }
         catch
         {
@@ -90,14 +90,11 @@ public sealed class FencedSessionFactory(
     /// Kills the recovery's own earlier session on an instance, and opens a new one. Holding the lock then proves that
     /// no queued or delayed statement of that session can take effect.
     /// </summary>
-    public Task<FencedSession> ReplaceAsync(
-        FencingToken ticket,
-        InstanceKey key,
-        CancellationToken cancellationToken
-    ) => OpenAsync(ticket, key, endsOwn: true, InCharge(ticket), cancellationToken);
+    public Task<EpochSession> ReplaceAsync(EpochTicket ticket, InstanceKey key, CancellationToken cancellationToken) =>
+        OpenAsync(ticket, key, endsOwn: true, InCharge(ticket), cancellationToken);
 
-    private Func<CancellationToken, Task<ClusterState>> InCharge(FencingToken ticket) =>
-        cancellationToken => FencedSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+    private Func<CancellationToken, Task<ClusterState>> InCharge(EpochTicket ticket) =>
+        cancellationToken => EpochSession.EnsureInChargeAsync(store, ticket, cancellationToken);
 
     private Func<CancellationToken, Task<ClusterState>> While(string clusterId, Func<ClusterState, string?> whyNot) =>
         async cancellationToken =>
@@ -115,8 +112,8 @@ public sealed class FencedSessionFactory(
 #pragma warning restore RS0030
     }
 
-    private async Task<FencedSession> OpenAsync(
-        FencingToken ticket,
+    private async Task<EpochSession> OpenAsync(
+        EpochTicket ticket,
         InstanceKey key,
         bool endsOwn,
         Func<CancellationToken, Task<ClusterState>> ensureInChargeAsync,
@@ -137,9 +134,9 @@ public sealed class FencedSessionFactory(
 
             if (!await session.TryLockAsync(ticket.LockName, Moment, cancellationToken))
             {
-                await TakeOverAsync(session, ticket, cancellationToken);
+                await SwitchOverAsync(session, ticket, cancellationToken);
             }
-            return new FencedSession(session, ticket, ensureInChargeAsync, timeline);
+            return new EpochSession(session, ticket, ensureInChargeAsync, timeline);
         }
         catch
         {
@@ -149,7 +146,11 @@ public sealed class FencedSessionFactory(
     }
 
     // A manager that hangs, or was cut off, keeps its sessions.
-    private async Task TakeOverAsync(IInstanceSession session, FencingToken ticket, CancellationToken cancellationToken)
+    private async Task SwitchOverAsync(
+        IInstanceSession session,
+        EpochTicket ticket,
+        CancellationToken cancellationToken
+    )
     {
         await superseded.EndAsync(session, ticket, cancellationToken);
         if (await session.TryLockAsync(ticket.LockName, LockWait, cancellationToken))

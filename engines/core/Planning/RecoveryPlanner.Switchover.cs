@@ -9,7 +9,7 @@ public static partial class RecoveryPlanner
     /// <param name="policy">The user's rules.</param>
     /// <param name="designated">The instance to promote; null when it is to be found.</param>
     /// <param name="choose">Whether the planner may choose among several replicas when none is designated.</param>
-    public static RecoveryPlan PlanTakeover(
+    public static RecoveryPlan PlanSwitchover(
         ClusterTopology topology,
         RecoveryPolicy policy,
         InstanceKey? designated = null,

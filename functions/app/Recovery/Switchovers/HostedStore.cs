@@ -4,7 +4,7 @@ using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>
 /// Lets one switchover continue if the shared store is on the primary whose writes it stops. Until this is disposed, the
@@ -18,7 +18,7 @@ internal sealed class HostedStore(FleetStore store, RecoveryStepInput input, Tim
     public bool IsLeft { get; private set; }
 
     /// <summary>Finds out where the store is. The session proves that the cluster's lock is held on the old primary.</summary>
-    public async Task LocateAsync(FencedSession old, CancellationToken cancellationToken)
+    public async Task LocateAsync(EpochSession old, CancellationToken cancellationToken)
     {
         if (store.Shared is not { } shared)
         {

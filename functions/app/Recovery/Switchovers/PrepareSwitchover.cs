@@ -5,23 +5,28 @@ using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.State.Recovery;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>Plans a planned takeover on a fresh look at every instance, and checks everything that can be checked before anything is made read-only.</summary>
-public sealed class PrepareTakeover(
+public sealed class PrepareSwitchover(
     EngineRegistry engines,
     TopologyReader reader,
-    FencedSessionFactory guard,
+    EpochSessionFactory guard,
     ReplicationCredentialSource credentials,
     SwitchoverPreflight preflight
 )
 {
     /// <summary>Runs the activity. It changes no setting, but PostgreSQL servers reload their files.</summary>
-    [Function(DurableNames.PrepareTakeover)]
+    [Function(DurableNames.PrepareSwitchover)]
     public async Task<PreparedRecovery> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
         var cancellationToken = context.CancellationToken;
-        var topology = await reader.ProbeAsync(input.Ticket.ClusterId, Evidence.Patient, dead: null, cancellationToken);
+        var topology = await reader.ProbeAsync(
+            input.Ticket.ClusterId,
+            ProbeTimeouts.Patient,
+            dead: null,
+            cancellationToken
+        );
         var plan = await preflight.PlanAsync(topology, SwitchoverChoice.Of(input.Request), cancellationToken);
         var serverId = topology.Members.TryGetValue(plan.OldPrimary, out var old)
             ? DirectoryEntry.IdentityOf(old.Snapshot)
@@ -49,7 +54,7 @@ public sealed class PrepareTakeover(
         var problems = await Task.WhenAll(
             plan.Steps.Select(s => s.Target).Distinct().Select(key => ReachAsync(input.Ticket, key, cancellationToken))
         );
-        if (problems.FirstOrDefault(p => p.Length > 0) is { } problem)
+        if (problems.OfType<string>().FirstOrDefault() is { } problem)
         {
             return new PreparedRecovery(plan, serverId, problem);
         }
@@ -65,12 +70,12 @@ public sealed class PrepareTakeover(
         return new PreparedRecovery(plan, serverId, "") { Desired = topology.Desired };
     }
 
-    private async Task<string> ReachAsync(FencingToken ticket, InstanceKey key, CancellationToken cancellationToken)
+    private async Task<string?> ReachAsync(EpochTicket ticket, InstanceKey key, CancellationToken cancellationToken)
     {
         try
         {
             await using var instance = await guard.OpenAsync(ticket, key, cancellationToken);
-            return "";
+            return null;
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {

@@ -1,13 +1,12 @@
 namespace Ham4Db.Functions.Common;
 
 /// <summary>
-/// How long a server is asked before it is taken for dead. The process that found it dead has asked it and its replicas again and again, over
-/// connections that it keeps, and asks once more in passing. Any other process, above all one that goes on with a recovery in which an earlier
-/// process died, has seen nothing itself, and is just starting: it waits until even a busy server has answered.
+/// How long a probe waits before it treats a server as dead. The process that detected the failure has checked it many
+/// times and needs only a quick confirmation. Any other process has seen nothing itself, so it waits for a busy server.
 /// </summary>
-public static class Evidence
+public static class ProbeTimeouts
 {
-    /// <summary>The time in which a server answers that is alive, however busy it or this process is.</summary>
+    /// <summary>The time within which a running server responds, even under heavy load.</summary>
     public static readonly TimeSpan Patient = TimeSpan.FromSeconds(3);
 
     /// <summary>The time to wait for an answer.</summary>

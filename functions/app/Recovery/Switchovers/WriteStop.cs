@@ -7,7 +7,7 @@ using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Sessions;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>
 /// Stops the old primary's writes and proves that the candidate has all of them, under one deadline. Everything here
@@ -26,7 +26,7 @@ public sealed class WriteStop(
 
     /// <summary>Throws unless the old primary is still read-only and has committed nothing since its final probe.</summary>
     internal static async Task EnsureUnchangedAsync(
-        IUnfencedSession old,
+        IUncheckedSession old,
         InstanceSnapshot final,
         CancellationToken cancellationToken
     )
@@ -56,7 +56,7 @@ public sealed class WriteStop(
     /// <exception cref="InstanceOperationException">The budget ran out, or the position is not final.</exception>
     internal async Task<InstanceSnapshot> RunAsync(
         Switchover switchover,
-        FencedSession old,
+        EpochSession old,
         CancellationToken cancellationToken
     )
     {
@@ -98,7 +98,7 @@ public sealed class WriteStop(
         }
     }
 
-    private Task FenceAsync(Switchover switchover, FencedSession old, CancellationToken deadline) =>
+    private Task FenceAsync(Switchover switchover, EpochSession old, CancellationToken deadline) =>
         old.ChangeAsync(
             RecoveryTimeline.Demote,
             EngineOperations.KillsClients(old.Key)
@@ -116,7 +116,7 @@ public sealed class WriteStop(
                 );
                 var left = (await session.KillClientConnectionsAsync(deadline)).Left;
                 await fence
-                    .RecordLeftAsync(switchover.Ticket, old.Key, events.Length == 0 ? left : [.. left, events])
+                    .RecordLeftAsync(switchover.Ticket, old.Key, events is null ? left : [.. left, events])
                     .WaitAsync(deadline);
             },
             deadline
@@ -124,7 +124,7 @@ public sealed class WriteStop(
 
     private async Task<InstanceSnapshot> ShutDownAsync(
         Switchover switchover,
-        FencedSession old,
+        EpochSession old,
         CancellationToken deadline
     )
     {
@@ -145,7 +145,7 @@ public sealed class WriteStop(
     }
 
     private static async Task<InstanceSnapshot> ReadFinalAsync(
-        IUnfencedSession old,
+        IUncheckedSession old,
         TimeSpan budget,
         CancellationToken deadline
     )
@@ -169,7 +169,7 @@ public sealed class WriteStop(
             $"Wait until {candidate.Key} has executed everything that {final.Key} has.",
             async session =>
             {
-                var isReached = await ApplierWait.ForTakeoverAsync(
+                var isReached = await ApplierWait.ForSwitchoverAsync(
                     session,
                     within => SwitchoverCatchUp.ReachesAsync(session, final, switchover.Plan, within, deadline),
                     switchover.Budget,

@@ -4,7 +4,7 @@ using Ham4Db.Core.PseudoGtid;
 namespace Ham4Db.Core.Ports;
 
 /// <summary>The part of <see cref="IBinlogSession"/> that needs no epoch.</summary>
-public interface IUnfencedBinlog
+public interface IUncheckedBinlog
 {
     /// <summary>Lists the files of a log, oldest first; none where there is no such log. Of the relay log, those that the applier has reached.</summary>
     Task<IReadOnlyList<string>> ListLogFilesAsync(LogKind kind, CancellationToken cancellationToken);

@@ -1,7 +1,7 @@
 namespace Ham4Db.Core.Ports;
 
 /// <content>Named locks.</content>
-public partial interface IUnfencedSession
+public partial interface IUncheckedSession
 {
     /// <summary>Tells on whose behalf the session changes the instance, where something beside the server keeps account of that: an agent refuses an older epoch.</summary>
     /// <param name="uid">The recovery or operation.</param>

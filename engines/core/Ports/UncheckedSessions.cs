@@ -3,11 +3,11 @@ using Ham4Db.Core.Model;
 namespace Ham4Db.Core.Ports;
 
 /// <summary>Opens connections for callers that have no right to change a server.</summary>
-public static class UnfencedSessions
+public static class UncheckedSessions
 {
     /// <summary>Opens a connection of its own.</summary>
     /// <exception cref="InstanceUnreachableException">The instance cannot be reached or refuses the login.</exception>
-    public static async Task<IUnfencedSession> OpenUnfencedAsync(
+    public static async Task<IUncheckedSession> OpenUncheckedAsync(
         this IDatabaseEngine engine,
         InstanceKey key,
         TimeSpan timeout,

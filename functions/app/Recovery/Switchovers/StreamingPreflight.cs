@@ -2,7 +2,7 @@ using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>Checks that the PostgreSQL servers of a switchover are set up for their new roles.</summary>
 internal sealed class StreamingPreflight(IDatabaseEngine engine, RecoveryPlan plan)
@@ -31,7 +31,7 @@ internal sealed class StreamingPreflight(IDatabaseEngine engine, RecoveryPlan pl
         {
             try
             {
-                await using var session = await engine.OpenUnfencedAsync(key, Timeout, cancellationToken);
+                await using var session = await engine.OpenUncheckedAsync(key, Timeout, cancellationToken);
                 if (await session.ReadStreamingSetupAsync(cancellationToken) is { } setup)
                 {
                     setups[key] = setup;
@@ -72,7 +72,7 @@ internal sealed class StreamingPreflight(IDatabaseEngine engine, RecoveryPlan pl
         {
             try
             {
-                await using var session = await engine.OpenUnfencedAsync(key, Timeout, cancellationToken);
+                await using var session = await engine.OpenUncheckedAsync(key, Timeout, cancellationToken);
                 await session.ProveReloadAsync(cancellationToken);
                 return null;
             }

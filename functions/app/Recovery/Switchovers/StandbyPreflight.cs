@@ -2,7 +2,7 @@ using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>Checks that the other PostgreSQL standbys can follow the candidate of a switchover. It changes nothing.</summary>
 internal sealed class StandbyPreflight(IDatabaseEngine engine, ClusterTopology topology, RecoveryPlan plan)
@@ -26,7 +26,7 @@ internal sealed class StandbyPreflight(IDatabaseEngine engine, ClusterTopology t
             var atPrimary = await ReadOldestWalAsync(plan.OldPrimary, cancellationToken);
             foreach (var move in moves)
             {
-                await using var standby = await engine.OpenUnfencedAsync(move.Target, Timeout, cancellationToken);
+                await using var standby = await engine.OpenUncheckedAsync(move.Target, Timeout, cancellationToken);
                 var snapshot = await standby.ProbeAsync(cancellationToken);
                 lines.AddRange(CheckWal(snapshot, atPrimary, atCandidate));
                 var account = await standby.ReadReplicationCredentialsAsync(cancellationToken);
@@ -55,7 +55,7 @@ internal sealed class StandbyPreflight(IDatabaseEngine engine, ClusterTopology t
 
     private async Task<long?> ReadOldestWalAsync(InstanceKey key, CancellationToken cancellationToken)
     {
-        await using var session = await engine.OpenUnfencedAsync(key, Timeout, cancellationToken);
+        await using var session = await engine.OpenUncheckedAsync(key, Timeout, cancellationToken);
         return await session.ReadOldestWalAsync(cancellationToken);
     }
 

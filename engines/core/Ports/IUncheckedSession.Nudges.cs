@@ -1,7 +1,7 @@
 namespace Ham4Db.Core.Ports;
 
 /// <content>Requests that are harmless even if they arrive late or twice.</content>
-public partial interface IUnfencedSession
+public partial interface IUncheckedSession
 {
     /// <summary>Stops and starts the receiver, so that a hung or cut connection to the source shows itself. Received transactions are kept.</summary>
     Task ReconnectReceiverAsync(CancellationToken cancellationToken);

@@ -10,14 +10,14 @@ using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>Undoes a switchover. It reads what was done from the timeline, which also covers a process that has died.</summary>
 public sealed class SwitchoverUndo(
     EngineRegistry engines,
     BackgroundTasks background,
     PrimaryLock primaryLock,
-    FencedSessionFactory sessions,
+    EpochSessionFactory sessions,
     TopologyReader reader,
     RepointReplicas replicas,
     ReplicationRestarter restarter,
@@ -137,7 +137,7 @@ public sealed class SwitchoverUndo(
     }
 
     private static bool IsExpected(Exception exception) =>
-        exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException;
+        exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException;
 
     /// <returns>Why the old primary stays read-only; null if it was reopened.</returns>
     private async Task<string?> ReopenIfSafeAsync(RecoveryStepInput input)
@@ -177,7 +177,7 @@ public sealed class SwitchoverUndo(
 
         async Task ChangeAsync()
         {
-            await FencedSession.EnsureInChargeAsync(store, ticket, CancellationToken.None);
+            await EpochSession.EnsureInChargeAsync(store, ticket, CancellationToken.None);
             await using var old = await ResumeAsync(input);
             var commits = await old.ReadReopeningAsync(CancellationToken.None);
             await GrantAsync(ticket, old, new WriteGrant(commits, claim.EnsureAsync));
@@ -185,7 +185,7 @@ public sealed class SwitchoverUndo(
     }
 
     /// <summary>Starts the old primary if the switchover shut it down, and opens a session there.</summary>
-    private async Task<FencedSession> ResumeAsync(RecoveryStepInput input)
+    private async Task<EpochSession> ResumeAsync(RecoveryStepInput input)
     {
         var key = input.Plan!.OldPrimary;
         if (input.Plan.Switchover is { ShutsDown: true })
@@ -196,7 +196,7 @@ public sealed class SwitchoverUndo(
         return await sessions.ReplaceAsync(input.Ticket, key, CancellationToken.None);
     }
 
-    private async Task GrantAsync(FencingToken ticket, FencedSession old, WriteGrant grant)
+    private async Task GrantAsync(EpochTicket ticket, EpochSession old, WriteGrant grant)
     {
         await WriteAccess.GrantAsync(old, grant, CancellationToken.None);
         background.Track(routers.ReleaseAsync(ticket));
@@ -204,7 +204,7 @@ public sealed class SwitchoverUndo(
     }
 
     private async Task<(bool IsStranded, IReadOnlyList<string> Problems)> ResumeCandidateAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         InstanceKey key
     )
     {
@@ -247,7 +247,7 @@ public sealed class SwitchoverUndo(
         return Task.WhenAll(sleeping.Select(key => WakeAsync(input.Ticket, key)));
     }
 
-    private async Task WakeAsync(FencingToken ticket, InstanceKey key)
+    private async Task WakeAsync(EpochTicket ticket, InstanceKey key)
     {
         try
         {

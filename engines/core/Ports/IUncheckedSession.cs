@@ -6,13 +6,13 @@ namespace Ham4Db.Core.Ports;
 /// The part of a connection that needs no epoch, because nothing here changes a server's role, source or settings.
 /// All methods throw <see cref="InstanceOperationException"/> when the server refuses, and <see cref="InstanceUnreachableException"/> when it is gone.
 /// </summary>
-public partial interface IUnfencedSession : IAsyncDisposable
+public partial interface IUncheckedSession : IAsyncDisposable
 {
     /// <summary>The instance.</summary>
     InstanceKey Key { get; }
 
     /// <summary>Its binary logs. A server that has none lists none.</summary>
-    IUnfencedBinlog Binlog => this as IUnfencedBinlog ?? new NoBinlogSession(Key);
+    IUncheckedBinlog Binlog => this as IUncheckedBinlog ?? new NoBinlogSession(Key);
 
     /// <summary>A full probe over this session's connection.</summary>
     Task<InstanceSnapshot> ProbeAsync(CancellationToken cancellationToken);

@@ -5,18 +5,18 @@ using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>What the phases of one switchover share.</summary>
 internal sealed record Switchover(
     RecoveryStepInput Input,
-    FencedSession Candidate,
+    EpochSession Candidate,
     SiblingMoves Siblings,
     PrimaryClaim Claim,
     HostedStore Store
 )
 {
-    public FencingToken Ticket => Input.Ticket;
+    public EpochTicket Ticket => Input.Ticket;
 
     public RecoveryPlan Plan => Input.Plan!;
 

@@ -15,9 +15,9 @@ namespace Ham4Db.Functions.Sessions;
 /// <param name="ticket">The recovery or operation under which steps are recorded.</param>
 /// <param name="ensureInChargeAsync">Throws unless the owner may still change the server.</param>
 /// <param name="timeline">Records steps.</param>
-public sealed class FencedSession(
+public sealed class EpochSession(
     IInstanceSession session,
-    FencingToken ticket,
+    EpochTicket ticket,
     Func<CancellationToken, Task<ClusterState>> ensureInChargeAsync,
     RecoveryTimeline timeline
 ) : IAsyncDisposable
@@ -28,7 +28,7 @@ public sealed class FencedSession(
     public InstanceKey Key => session.Key;
 
     /// <summary>The session, for reading.</summary>
-    public IUnfencedSession Session => session;
+    public IUncheckedSession Session => session;
 
     /// <summary>Makes one change and records it.</summary>
     /// <exception cref="RecoverySupersededException">The recovery or operation is no longer the one in charge.</exception>
@@ -106,7 +106,7 @@ public sealed class FencedSession(
     /// <returns>The state in which it is.</returns>
     public static async Task<ClusterState> EnsureInChargeAsync(
         FleetStore store,
-        FencingToken ticket,
+        EpochTicket ticket,
         CancellationToken cancellationToken
     )
     {

@@ -3,17 +3,17 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.State.Recovery;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>Keeps the standbys that missed a takeover from replaying the old primary's WAL past the promotion.</summary>
-public sealed class AbsentReplicas(FencedSessionFactory sessions)
+public sealed class AbsentReplicas(EpochSessionFactory sessions)
 {
     private const string Step = "turn-away-replicas";
 
     /// <summary>Runs after the promotion, and therefore never fails the takeover.</summary>
     /// <returns>What went wrong.</returns>
     public async Task<IReadOnlyList<string>> TurnAwayAsync(
-        FencingToken ticket,
+        EpochTicket ticket,
         RecoveryPlan plan,
         CancellationToken cancellationToken
     )
@@ -40,8 +40,7 @@ public sealed class AbsentReplicas(FencedSessionFactory sessions)
             return [];
         }
         catch (Exception exception)
-            when (exception is InstanceUnreachableException or InstanceOperationException or RecoverySupersededException
-            )
+            when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
         {
             return
             [

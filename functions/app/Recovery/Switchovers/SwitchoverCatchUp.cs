@@ -5,7 +5,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Recovery.Failover;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>Everything that a switchover can wait for while clients still write. None of it uses the budget.</summary>
 public sealed class SwitchoverCatchUp(
@@ -20,7 +20,7 @@ public sealed class SwitchoverCatchUp(
 
     /// <summary>Waits until the candidate has applied what the old primary had at a probe.</summary>
     public static Task<bool> ReachesAsync(
-        IUnfencedSession candidate,
+        IUncheckedSession candidate,
         InstanceSnapshot old,
         RecoveryPlan plan,
         TimeSpan within,
@@ -32,7 +32,7 @@ public sealed class SwitchoverCatchUp(
 
     /// <summary>Returns when the write stop can be expected to fit into its budget.</summary>
     /// <exception cref="InstanceOperationException">It cannot.</exception>
-    internal async Task RunAsync(Switchover switchover, IUnfencedSession old, CancellationToken cancellationToken)
+    internal async Task RunAsync(Switchover switchover, IUncheckedSession old, CancellationToken cancellationToken)
     {
         // A ping starts the watch that tells a restart of the new primary from a kill.
         await engines.For(old.Key).PingAsync(switchover.Candidate.Key, FailoverTimeouts.Probe, cancellationToken);
@@ -45,7 +45,7 @@ public sealed class SwitchoverCatchUp(
         await DrainAsync(old, switchover.Budget, cancellationToken);
 
         // Where commits are stuck, the probes of the catch-up would be too.
-        var probed = await engines.For(old.Key).ProbeAsync(old.Key, Evidence.Patient, cancellationToken);
+        var probed = await engines.For(old.Key).ProbeAsync(old.Key, ProbeTimeouts.Patient, cancellationToken);
         if (probed.Succeeded)
         {
             await CatchUpAsync(switchover, old, cancellationToken);
@@ -68,7 +68,7 @@ public sealed class SwitchoverCatchUp(
     }
 
     // A transaction that is open on a read-only MySQL server cannot commit, so it gets its time beforehand.
-    private async Task DrainAsync(IUnfencedSession old, TimeSpan budget, CancellationToken cancellationToken)
+    private async Task DrainAsync(IUncheckedSession old, TimeSpan budget, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
         var open = await ListAsync();
@@ -86,7 +86,7 @@ public sealed class SwitchoverCatchUp(
     }
 
     // Each round takes as long as the candidate is behind, which is what the write stop will have to wait.
-    private async Task CatchUpAsync(Switchover switchover, IUnfencedSession old, CancellationToken cancellationToken)
+    private async Task CatchUpAsync(Switchover switchover, IUncheckedSession old, CancellationToken cancellationToken)
     {
         var candidate = switchover.Candidate.Session;
         var limit = TimeSpan.FromSeconds(options.ReasonableMaintenanceReplicationLagSeconds);
@@ -95,7 +95,7 @@ public sealed class SwitchoverCatchUp(
         {
             var snapshot = await old.ProbeAsync(cancellationToken);
             var round = time.GetTimestamp();
-            var isReached = await ApplierWait.ForTakeoverAsync(
+            var isReached = await ApplierWait.ForSwitchoverAsync(
                 candidate,
                 within => ReachesAsync(candidate, snapshot, switchover.Plan, within, cancellationToken),
                 left,

@@ -12,13 +12,13 @@ using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>Carries out a switchover: catch-up, write stop, promotion. A failure before the promotion is undone.</summary>
 public sealed class SwitchPrimary(
     EngineRegistry engines,
     PrimaryLock primaryLock,
-    FencedSessionFactory sessions,
+    EpochSessionFactory sessions,
     RepointReplicas replicas,
     SwitchoverCatchUp catchUp,
     WriteStop writeStop,
@@ -53,7 +53,7 @@ public sealed class SwitchPrimary(
             );
             return await SwitchAsync(input, candidate, claim, cancellationToken);
         }
-        catch (RecoverySupersededException exception)
+        catch (RecoveryStoppedException exception)
         {
             var demoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Demote, CancellationToken.None);
             var problems = await undo.RestartReceiversAsync(input);
@@ -78,7 +78,7 @@ public sealed class SwitchPrimary(
 
     private async Task<PromotionResult> SwitchAsync(
         RecoveryStepInput input,
-        FencedSession candidate,
+        EpochSession candidate,
         PrimaryClaim claim,
         CancellationToken cancellationToken
     )
@@ -240,7 +240,7 @@ public sealed class SwitchPrimary(
 
     /// <returns>Why commits may have been lost; null if the old primary has none after its final position.</returns>
     private static async Task<string?> CompareAgainAsync(
-        IUnfencedSession old,
+        IUncheckedSession old,
         InstanceSnapshot final,
         InstanceKey successor,
         long? firstOwnXid,
@@ -259,7 +259,7 @@ public sealed class SwitchPrimary(
         }
     }
 
-    private static async Task<bool> HasLeftSourceAsync(FencedSession candidate, CancellationToken cancellationToken) =>
+    private static async Task<bool> HasLeftSourceAsync(EpochSession candidate, CancellationToken cancellationToken) =>
         candidate.Key.Engine == DatabaseEngine.OpenGauss
         || InterruptedPromotion.MayHaveTakenEffect(await candidate.Session.ProbeAsync(cancellationToken));
 
@@ -311,7 +311,7 @@ public sealed class SwitchPrimary(
 
     private async Task AnnounceAsync(
         RecoveryStepInput input,
-        FencedSession candidate,
+        EpochSession candidate,
         CancellationToken cancellationToken
     )
     {

@@ -8,7 +8,7 @@ using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Store;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>Plans a switchover and checks it against the running servers. It changes nothing, so a dry run uses it too.</summary>
 public sealed class SwitchoverPreflight(
@@ -37,7 +37,7 @@ public sealed class SwitchoverPreflight(
             Site = choice.Site,
             Unroutable = await RouterFindings.FindUnroutableAsync(store, options, topology, cancellationToken),
         };
-        var plan = RecoveryPlanner.PlanTakeover(topology, policy, choice.Designated, choice.MayChoose);
+        var plan = RecoveryPlanner.PlanSwitchover(topology, policy, choice.Designated, choice.MayChoose);
         if (!plan.IsExecutable)
         {
             return plan;
@@ -118,8 +118,8 @@ public sealed class SwitchoverPreflight(
         var engine = engines.For(plan.OldPrimary);
         try
         {
-            await using var old = await engine.OpenUnfencedAsync(plan.OldPrimary, Timeout, cancellationToken);
-            await using var candidate = await engine.OpenUnfencedAsync(
+            await using var old = await engine.OpenUncheckedAsync(plan.OldPrimary, Timeout, cancellationToken);
+            await using var candidate = await engine.OpenUncheckedAsync(
                 plan.Candidate!.Value,
                 Timeout,
                 cancellationToken
@@ -148,7 +148,7 @@ public sealed class SwitchoverPreflight(
             }
 
             // Where commits are stuck, a probe is too. The write stop then frees them.
-            var probed = await engine.ProbeAsync(old.Key, Evidence.Patient, cancellationToken);
+            var probed = await engine.ProbeAsync(old.Key, ProbeTimeouts.Patient, cancellationToken);
             var silent = $"{old.Key} did not report its position, so the candidate's was not checked.";
             lines.Add(
                 probed.Snapshot is { } snapshot
@@ -172,7 +172,7 @@ public sealed class SwitchoverPreflight(
     }
 
     private static async Task<CheckLine> CheckPositionAsync(
-        IUnfencedSession candidate,
+        IUncheckedSession candidate,
         InstanceSnapshot old,
         RecoveryPlan plan,
         CancellationToken cancellationToken

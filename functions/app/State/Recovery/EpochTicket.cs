@@ -4,7 +4,7 @@ namespace Ham4Db.Functions.State.Recovery;
 /// <param name="ClusterId">The cluster.</param>
 /// <param name="Uid">The recovery.</param>
 /// <param name="Epoch">Its fencing token.</param>
-public sealed record FencingToken(string ClusterId, string Uid, long Epoch)
+public sealed record EpochTicket(string ClusterId, string Uid, long Epoch)
 {
     /// <summary>Name of the lock that a session holds on every server that it changes.</summary>
     public string LockName => LockNameOf(ClusterId);

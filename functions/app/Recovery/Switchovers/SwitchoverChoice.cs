@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.State.Recovery;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>What an operator has asked of a switchover.</summary>
 /// <param name="Designated">The successor; null for none in particular.</param>

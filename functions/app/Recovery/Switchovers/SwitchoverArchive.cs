@@ -1,7 +1,7 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>Keeps a WAL archive from delaying a switchover, or from leading standbys past its fork.</summary>
 internal sealed class SwitchoverArchive(EngineRegistry engines, TimeProvider time)
@@ -10,7 +10,7 @@ internal sealed class SwitchoverArchive(EngineRegistry engines, TimeProvider tim
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(90);
 
     /// <summary>Runs while clients still write.</summary>
-    public async Task PrepareAsync(Switchover switchover, IUnfencedSession old, CancellationToken cancellationToken)
+    public async Task PrepareAsync(Switchover switchover, IUncheckedSession old, CancellationToken cancellationToken)
     {
         if (switchover.Plan.Switchover is not { UsesArchive: true })
         {
@@ -37,7 +37,7 @@ internal sealed class SwitchoverArchive(EngineRegistry engines, TimeProvider tim
         {
             await using var session = await engines
                 .For(key)
-                .OpenUnfencedAsync(key, Evidence.Patient, cancellationToken);
+                .OpenUncheckedAsync(key, ProbeTimeouts.Patient, cancellationToken);
             await session.BypassArchiveAsync(
                 switchover.Budget + Margin,
                 key == switchover.Candidate.Key,

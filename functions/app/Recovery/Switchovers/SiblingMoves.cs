@@ -5,7 +5,7 @@ using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 
-namespace Ham4Db.Functions.Recovery.Takeover;
+namespace Ham4Db.Functions.Recovery.Switchovers;
 
 /// <summary>
 /// The moves of the candidate's siblings in one switchover. Their sessions are opened at once. Those that the plan moves
@@ -24,7 +24,7 @@ internal sealed class SiblingMoves
 
     public SiblingMoves(
         RepointReplicas replicas,
-        FencingToken ticket,
+        EpochTicket ticket,
         RecoveryPlan plan,
         TimeProvider time,
         CancellationToken cancellationToken
@@ -126,7 +126,7 @@ internal sealed class SiblingMoves
     }
 
     /// <returns>Whether the replica is to move.</returns>
-    private async Task<bool> AwaitTurnAsync(Sibling sibling, IEnumerable<Task> earlier, FencedSession replica)
+    private async Task<bool> AwaitTurnAsync(Sibling sibling, IEnumerable<Task> earlier, EpochSession replica)
     {
         await Task.WhenAny(sibling.MustStop.Task, _promoting.Task);
         if (!_promoting.Task.IsCompleted)
