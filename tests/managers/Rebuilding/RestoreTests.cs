@@ -205,7 +205,7 @@ public sealed class RestoreTests
             ],
             Token
         );
-        File.SetUnixFileMode(script, (UnixFileMode)0b111_101_101);
+        await Shell.RunAsync("chmod", ["755", script], Token);
         await Shell.RunAsync("chown", ["-R", $"--reference={lab.Folder(0)}", home], Token);
         return script;
     }
