@@ -31,7 +31,7 @@ public sealed class OwnParts(
         new(
             CheckTopic.Certificates,
             CheckStatus.Warn,
-            $"{certificate} is valid only until {expiry:u}. Replace its files; no restart is needed.",
+            $"{certificate} is valid only until {expiry:u}. On a joined host, run 'ham4db-agent renew'. Otherwise replace its files; no restart is needed.",
             Instance: key
         );
 

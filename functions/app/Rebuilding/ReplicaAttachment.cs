@@ -1,6 +1,7 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
+using Ham4Db.Core.Sites;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
@@ -103,6 +104,8 @@ public sealed class ReplicaAttachment(
         {
             await setBack.CompleteAsync(key, primary.Key, cancellationToken);
         }
+        await AdmitStandbyAsync(topology, rebuild, server, cancellationToken);
+
         // Once the reservation ends, the monitor acts on what it last saw of the server.
         var seen = (await store.Members.ListAsync(clusterId, cancellationToken)).FirstOrDefault(member =>
             member.Key == key
@@ -140,24 +143,78 @@ public sealed class ReplicaAttachment(
             return;
         }
         var account = await credentials.FindAsync(topology, cancellationToken);
+        await ChangeAsync(
+            topology.ClusterId,
+            rebuild,
+            key,
+            session => AttachAsync(session, topology, rebuild, server, isPointed, account, cancellationToken),
+            cancellationToken
+        );
+    }
+
+    // PostgreSQL waits only for the standbys that it names. A list that omits one is the operator's own choice.
+    private async Task AdmitStandbyAsync(
+        ClusterTopology topology,
+        RebuildRecord rebuild,
+        InstanceSnapshot server,
+        CancellationToken cancellationToken
+    )
+    {
+        var primary = topology.Primary!;
+        var current = primary.Snapshot.SemiSync.SynchronousStandbyNames;
+        var (list, name) = (StandbyNames.Parse(current), server.SemiSync.StandbyName);
+        var others = topology.ReplicasOf(primary.Key).Where(replica => replica.Key != server.Key);
+        if (
+            rebuild is not { Request.Mode: RebuildMode.Add or RebuildMode.Attach, DelaySeconds: 0 }
+            || primary.Snapshot
+                is not { Key.Engine: DatabaseEngine.PostgreSql, WriteBarrier: "", SemiSync.FixedStandbyNames: null }
+            || list.Count == 0
+            || name.Length == 0
+            || list.Includes(name)
+            || ManagedStandbyNames.AreUsedBy(primary)
+            || !others.All(replica => list.Includes(replica.Snapshot.SemiSync.StandbyName))
+        )
+        {
+            return;
+        }
+
+        await ChangeAsync(topology.ClusterId, rebuild, primary.Key, AdmitAsync, cancellationToken);
+
+        async Task AdmitAsync(IInstanceSession session)
+        {
+            if ((await session.ProbeAsync(cancellationToken)).SemiSync.SynchronousStandbyNames == current)
+            {
+                await session.SetStandbyNamesAsync(
+                    (list with { Names = [.. list.Names, name] }).ToString(),
+                    cancellationToken
+                );
+            }
+        }
+    }
+
+    private async Task ChangeAsync(
+        string clusterId,
+        RebuildRecord rebuild,
+        InstanceKey key,
+        Func<IInstanceSession, Task> change,
+        CancellationToken cancellationToken
+    )
+    {
         var busy = $"Another recovery or operation is working on {key}.";
         var (opened, hasLock) = await sessions.OpenWhileAsync(
-            topology.ClusterId,
+            clusterId,
             key,
             state => IsAttaching(state, rebuild) ? null : busy,
             Timeout,
             cancellationToken
         );
-        await using var fenced = opened;
+        await using var session = opened;
         if (!hasLock)
         {
             throw new InstanceOperationException(busy);
         }
 
-        await fenced.ApplyAsync(
-            session => AttachAsync(session, topology, rebuild, server, isPointed, account, cancellationToken),
-            cancellationToken
-        );
+        await session.ApplyAsync(change, cancellationToken);
     }
 
     private static bool IsAttaching(ClusterState state, RebuildRecord rebuild) =>

@@ -73,6 +73,19 @@ public sealed class RebuildTests
         Assert.Empty(lab.Leftovers(1));
     }
 
+    [LongFact]
+    public async Task A_new_standby_joins_a_list_that_names_all_the_others()
+    {
+        await using var lab = await RebuildLab.StartAsync("postgresql");
+        await lab.QueryAsync(0, "ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (n2, n3)'");
+        await lab.QueryAsync(0, "SELECT pg_reload_conf()");
+
+        await lab.BeginAsync(RebuildLab.Spare, "add");
+
+        Assert.Equal("", await lab.ErrorAsync());
+        Assert.Contains("n4", await lab.QueryAsync(0, "SHOW synchronous_standby_names"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_failover_ends_the_rebuild_and_promotes_another_server()
     {

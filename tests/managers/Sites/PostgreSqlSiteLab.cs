@@ -20,6 +20,15 @@ internal sealed class PostgreSqlSiteLab : SiteLab
         var history = Path.Combine(_topology.Nodes[successor].DataFolder, "pg_wal", "00000002.history");
         var fork = (await File.ReadAllTextAsync(history, Token)).Split('\t')[1];
 
+        // The programs run as the servers' account, and the agent keeps its exports private.
+        var readable = Directory.CreateDirectory(Path.Combine(_topology.Folder, "export")).FullName;
+        foreach (var file in Directory.GetFiles(Directory.GetDirectories(exports).Single()))
+        {
+            var copy = Path.Combine(readable, Path.GetFileName(file));
+            File.Copy(file, copy);
+            _topology.GiveToServers(copy);
+        }
+
         // pg_waldump reports the end of the log as an error.
         var records = await Shell.RunAsync(
             "sh",
@@ -27,7 +36,7 @@ internal sealed class PostgreSqlSiteLab : SiteLab
                 "-c",
                 "\"$0\" --path \"$1\" --start \"$2\" || true",
                 Path.Combine(_topology.BinFolder, "pg_waldump"),
-                Directory.GetDirectories(exports).Single(),
+                readable,
                 fork,
             ],
             Token

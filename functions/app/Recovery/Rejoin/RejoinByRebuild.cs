@@ -96,7 +96,7 @@ public sealed class RejoinByRebuild(
                 var cannotFollow = state.Failures > 0 || (!isDown && errant.Length > 0);
                 return cannotFollow
                     ? Decision(
-                        $"{key} is a standby but cannot follow {successor.Key}; its server log says why. Rebuild it with 'ham4db rejoin --discard'."
+                        $"{key} is a standby but cannot follow {successor.Key}; its server log says why. Run 'ham4db rebuild {key}'."
                     )
                     : throw new InstanceOperationException(
                         "The server is already a standby, but no probe has confirmed that yet."
@@ -134,7 +134,7 @@ public sealed class RejoinByRebuild(
                     if (!IsSafe(own, demotion))
                     {
                         return Decision(
-                            $"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never received them. Inspect them, or discard them with 'ham4db rejoin --discard'."
+                            $"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never received them. Inspect them, or export and discard them with 'ham4db rebuild {key}'."
                         ) with
                         {
                             // A fenced server's settings no longer show that its commits waited.
