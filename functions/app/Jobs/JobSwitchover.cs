@@ -1,4 +1,3 @@
-using Ham4Db.Core.Model;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Services;
 using Ham4Db.Functions.State.Operations;

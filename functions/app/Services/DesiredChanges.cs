@@ -1,6 +1,4 @@
-using Ham4Db.Core.Model;
 using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Store;
 

@@ -1,4 +1,3 @@
-using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Core.Sites;

@@ -1,4 +1,3 @@
-using Ham4Db.Simulator.Hosts;
 using Ham4Db.Simulator.Scenarios;
 using Ham4Db.Simulator.Servers;
 

@@ -1,4 +1,3 @@
-using Ham4Db.Core.Model;
 using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Switchovers;

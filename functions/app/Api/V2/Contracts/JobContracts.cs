@@ -1,4 +1,3 @@
-using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.State.Operations;
 

@@ -1,4 +1,3 @@
-using Ham4Db.Core.Model;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Jobs;

@@ -1,14 +1,10 @@
-using Ham4Db.Core.Planning;
-using Ham4Db.Core.Reconciliation;
 using Ham4Db.Core.Sites;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Services;
-using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
