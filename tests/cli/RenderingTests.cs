@@ -244,7 +244,7 @@ public sealed class RenderingTests
         var run = await CliRun.AskAsync(api.Address, "recoveries", Uid);
 
         Assert.StartsWith(
-            $"Recovery {Uid} of db1:3306: DeadPrimary, succeeded\ndb1:3306 -> db2:3306, started 2026-11-23 10:00:00Z by ham4db, took 900 ms\n",
+            $"Recovery {Uid} of db1:3306: DeadPrimary, succeeded\ndb1:3306 -> db2:3306, started 2026-11-23 10:00:00Z by ham4db, took 900 ms including the detection\n",
             run.Output,
             StringComparison.Ordinal
         );

@@ -36,7 +36,7 @@ internal static class DeadConnectionLimit
         {
             // A container may not change it, and the host is of use without it.
             await Console.Error.WriteLineAsync(
-                $"Set net.ipv4.tcp_retries2 = {retries} for this host yourself: {exception.Message}"
+                $"Set net.ipv4.tcp_retries2 = {retries} for this host yourself, or MariaDB can hang for 15 minutes after all its replicas lose power. {exception.Message}"
             );
         }
     }

@@ -14,6 +14,17 @@ public static class MemberHealth
         new(
             HealthCode.FormerPrimaryNotFenced,
             HealthState.Degraded,
+            (facts, member) =>
+                member is { IsDemoted: true, IsUnfenced: true, IsLastCheckValid: false }
+                && facts.Topology.Primary is { HoldsProtectedTerm: true }
+                && facts.Topology.ReplicasOf(member.Key).Count == 0,
+            names =>
+                $"The former primary {names} cannot be reached to confirm its fence. It has no replicas, so it cannot complete a commit.",
+            (facts, _) => $"ham4db recoveries {facts.Topology.ClusterId}"
+        ),
+        new(
+            HealthCode.FormerPrimaryNotFenced,
+            HealthState.Degraded,
             (_, member) =>
                 member.IsDemoted
                 && (member.IsUnfenced || member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }),

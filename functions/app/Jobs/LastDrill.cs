@@ -7,9 +7,9 @@ namespace Ham4Db.Functions.Jobs;
 internal static class LastDrill
 {
     /// <param name="jobs">The cluster's jobs, the latest first.</param>
-    /// <param name="clusterId">The cluster.</param>
+    /// <param name="cluster">Its name in commands.</param>
     /// <param name="isProtected">Only such a cluster can have a drill, so no other is told that it has had none.</param>
-    public static IEnumerable<CheckLine> Check(IEnumerable<Job> jobs, string clusterId, bool isProtected) =>
+    public static IEnumerable<CheckLine> Check(IEnumerable<Job> jobs, string cluster, bool isProtected) =>
         jobs.FirstOrDefault(job => job.Drill is not null && !job.IsOpen()) switch
         {
             { State: JobState.Succeeded } last =>
@@ -26,7 +26,7 @@ internal static class LastDrill
                     CheckTopic.Drill,
                     CheckStatus.Warn,
                     $"The last drill failed at {last.Drill!.StruckAt:u}. {last.Message}",
-                    $"ham4db drill {clusterId}"
+                    $"ham4db drill {cluster} --confirm"
                 ),
             ],
             null when isProtected =>
@@ -34,7 +34,7 @@ internal static class LastDrill
                 new(
                     CheckTopic.Drill,
                     CheckStatus.Pass,
-                    $"No failover has been rehearsed. To do that, run 'ham4db drill {clusterId}'."
+                    $"No failover has been rehearsed. To do that, run 'ham4db drill {cluster} --confirm'."
                 ),
             ],
             null => [],

@@ -75,7 +75,7 @@ internal sealed class HostSteps(
             case { Phase: RebuildPhase.Ended } failed:
                 throw OperationException.Refused($"The copy to {key} failed: {failed.Error}");
             case { } running:
-                return $"{running.Phase}. {running.Progress}".TrimEnd();
+                return running.Progress.Length > 0 ? $"{running.Phase}: {running.Progress}" : $"{running.Phase}.";
         }
 
         // The rebuild is confirmed for a server without data, and any time may have passed since that was checked.

@@ -16,7 +16,11 @@ internal static class RecoveryView
         screen.Line(
             SafeText.Markup(
                 $"{recovery.Failed} -> {recovery.Successor?.ToString() ?? "no successor"}, started {recovery.StartedAt:u} by {recovery.Actor}"
-                    + (recovery.Duration is { } duration ? $", took {Milliseconds.Text(duration)}" : "")
+                    + (
+                        recovery.Duration is { } duration
+                            ? $", took {Milliseconds.Text(duration)} including the detection"
+                            : ""
+                    )
             )
         );
         ShowLoss(screen, recovery);

@@ -204,7 +204,9 @@ internal static class TopologyView
         if (instance.Downtime is { } downtime)
         {
             yield return SafeText.Markup(
-                $"downtimed by {downtime.Owner} until {downtime.EndsAt:u}: {downtime.Reason}",
+                downtime.Reason == Core.Model.Downtime.LostInRecovery
+                    ? "waiting to rejoin"
+                    : $"downtimed by {downtime.Owner} until {downtime.EndsAt:u}: {downtime.Reason}",
                 "blue"
             );
         }

@@ -16,6 +16,23 @@ public sealed class PlacementTests
         Assert.Equal(TestFleet.Key(4), PlanFailover(fleet).Candidate);
     }
 
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void Only_a_lost_replica_that_may_acknowledge_blocks_the_failover_by_being_ahead(int lost, bool isExecutable)
+    {
+        var fleet = PlacedFleet.Of("aabc").Member([1], member => member with { HoldsProtectedTerm = true });
+        fleet.Has("0-1-101", lost).Dead(1).Invalid(lost);
+
+        var plan = RecoveryPlanner.PlanDeadPrimary(
+            fleet.Topology,
+            TestFleet.Key(1),
+            new() { DataLoss = DataLossPolicy.Require }
+        );
+
+        Assert.Equal(isExecutable, plan.IsExecutable);
+    }
+
     [Fact]
     public void A_standby_site_is_not_promoted_although_nothing_else_is_left() =>
         Assert.False(PlanFailover(PlacedFleet.Of("abXY").Invalid(2)).IsExecutable);

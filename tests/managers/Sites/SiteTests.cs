@@ -17,9 +17,10 @@ public sealed class SiteTests
         await lab.Manager.RunAsync("place", lab.Address(3), "--priority", "5");
 
         // The other zones fall behind, which would cost rows if the primary's neighbor could acknowledge.
+        await lab.Network.CutFromManagerAsync(0, Token);
         await lab.Network.CutAsync(0, 2, Token);
         await lab.Network.CutAsync(0, 3, Token);
-        await Task.Delay(TimeSpan.FromMilliseconds(500), TimeProvider.System, Token);
+        await Task.Delay(TimeSpan.FromSeconds(2), TimeProvider.System, Token);
         await lab.PowerOffAsync(0, 1);
 
         var primary = await lab.AwaitWritesAsync();

@@ -49,7 +49,10 @@ sealed class KnownTransactions
         foreach (
             var member in context
                 .Tree.Append(context.Old)
-                .Where(m => m.Key == context.Old.Key || (!m.IsLastCheckValid && !context.IsBystander(m)))
+                .Where(m =>
+                    m.Key == context.Old.Key
+                    || (!m.IsLastCheckValid && !context.IsBystander(m) && !IsOnlyAhead(context, m))
+                )
                 .OrderBy(m => m.Snapshot.SeenAt)
         )
         {
@@ -72,6 +75,12 @@ sealed class KnownTransactions
     /// </summary>
     public GtidSet OnLostBefore(ClusterMember candidate) =>
         _lost.FindLast(l => l.SeenAt <= candidate.Snapshot.SeenAt).Set;
+
+    // A replica that may not acknowledge can be ahead of those that may, but only with commits that still wait.
+    static bool IsOnlyAhead(FailoverContext context, ClusterMember member) =>
+        context is { Old.HoldsProtectedTerm: true, ChangesSite: false }
+        && !member.MayAcknowledge(context.Old)
+        && LossEstimate.WhyUncertain(context) is null;
 
     // The tree comes nearest tier first, so that a source has its place before its replicas.
     static Dictionary<InstanceKey, (int From, int To)> Places(FailoverContext context)

@@ -61,6 +61,15 @@ public static class ActivityRules
             return new(CheckTopic.Transactions, CheckStatus.Fail, description, "", key);
         }
 
+        // The agent needs that privilege to stop its server, and keeps an idle session.
+        var isIdleAgent =
+            client is { IsWriting: false, WriteTransaction.Length: 0 }
+            && client.Account.StartsWith("ham4db_agent", StringComparison.Ordinal);
+        if (isIdleAgent)
+        {
+            return null;
+        }
+
         if (client.IgnoresReadOnly == true)
         {
             var privileged = $"Connection {client.Id} of {client.Account} can write on {key} in read-only mode.";

@@ -62,10 +62,7 @@ public sealed class RejoinReplica(
         var state = await store.States.GetAsync(request.Ticket.ClusterId, cancellationToken);
         if (
             state.Epoch != request.Ticket.Epoch
-            || !(
-                state.Demoted.Any(demoted => demoted.IsRebuiltAutomatically())
-                || state.LastRecovery?.Plan?.Site is not null
-            )
+            || !(state.Demoted.Any(demoted => demoted.IsRebuiltAutomatically()) || state.Desired.Placement is not null)
         )
         {
             return null;

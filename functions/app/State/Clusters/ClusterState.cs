@@ -112,22 +112,20 @@ public sealed record ClusterState : StoredRecord
     public bool IsRebuilding(InstanceKey key) =>
         Rebuilds.Any(rebuild => rebuild.Phase != RebuildPhase.Ended && rebuild.Request.Instance == key);
 
-    /// <summary>The demotion of a server. That of a lost site's primary outlasts its rejoin, because its replicas may return later.</summary>
+    /// <summary>The demotion of a server. With zones or sites, that of the last failover outlasts its rejoin, because the replicas that failed with it may return later.</summary>
     public DemotedInstance? FindDemotion(InstanceKey? key) =>
         Demoted.FirstOrDefault(demoted => demoted.Key == key)
         ?? (
-            LastRecovery
-                is {
-                    Status: RecoveryStatus.Succeeded,
-                    Plan: { Kind: RecoveryKind.DeadPrimary, Site: not null } plan
-                } last
+            LastRecovery is { Status: RecoveryStatus.Succeeded, Plan: { Kind: RecoveryKind.DeadPrimary } plan } last
             && last.Failed == key
+            && Desired.Placement is not null
                 ? new()
                 {
                     Key = last.Failed,
                     RecoveryUid = last.Uid,
                     At = last.StartedAt,
-                    LostItsSite = true,
+                    WasProtected = Term is { IsProtected: true } && plan.Loss.Verdict == LossVerdict.None,
+                    LostItsSite = plan.Site is not null,
                     Successor = plan.Candidate,
                     PromotedAt = plan.Steps.FirstOrDefault(step => step.Kind == PlanStepKind.WaitForApply)?.GtidSet
                         ?? "",

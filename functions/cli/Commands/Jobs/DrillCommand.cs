@@ -60,16 +60,21 @@ internal static class DrillCommand
 
                 await (
                     body.at is null
-                        ? FollowAsync(run, answer.Read<JobModel>(), cancellationToken)
+                        ? FollowAsync(run, parsed.GetRequiredValue(cluster), answer.Read<JobModel>(), cancellationToken)
                         : ScheduleCommand.ShowAddedAsync(run, answer)
                 );
             }
         );
     }
 
-    private static async Task FollowAsync(CommandRun run, JobModel job, CancellationToken cancellationToken)
+    private static async Task FollowAsync(
+        CommandRun run,
+        string cluster,
+        JobModel job,
+        CancellationToken cancellationToken
+    )
     {
-        Say($"The drill continues if this command ends. See 'ham4db schedule list {job.ClusterId}'.");
+        Say($"The drill continues if this command ends. See 'ham4db schedule list {cluster}'.");
         while (true)
         {
             await Task.Delay(PollInterval, cancellationToken);

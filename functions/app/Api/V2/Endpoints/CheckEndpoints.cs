@@ -88,7 +88,7 @@ internal sealed class CheckEndpoints(
         lines.AddRange(
             LastDrill.Check(
                 await store.Jobs.ListAsync(record.ClusterId, cancellationToken),
-                record.ClusterId,
+                record.Alias.Length > 0 ? record.Alias : record.ClusterId,
                 protection.IsProtected
             )
         );
