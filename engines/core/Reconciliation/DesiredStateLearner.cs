@@ -164,7 +164,8 @@ public static class DesiredStateLearner
         {
             Source = isOnFormerPrimary ? topology.Primary!.Key : source,
             FormerSource = isOnFormerPrimary ? source : null,
-            WasInterrupted = isOwedStart && !(member.IsLastCheckValid && MemberDifferences.IsStarted(channel)),
+            WasInterrupted =
+                isOwedStart && !(member.IsLastCheckValid && MemberDifferences.HasResumed(member.Key, channel)),
             Channel = channel.Channel,
             // The placement overrides the replica's own setting, which comes back when the rules are removed.
             Acknowledges =

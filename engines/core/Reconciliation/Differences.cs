@@ -31,7 +31,9 @@ public static class Differences
                     IsDemoted: false,
                     Snapshot: { IsReadOnly: true, Replication: { IsDetached: false, ApplierErrorNumber: 0 } channel }
                 }
-            && !MemberDifferences.IsStarted(channel);
+            && !MemberDifferences.HasResumed(key, channel)
+            // A released openGauss standby connects to any primary that it finds.
+            && !(MemberDifferences.IsStarted(channel) && topology.Members.Values.Any(member => member.IsUnfenced));
         if (
             !isStopped
             || topology.SourceOf(key) is not { IsDemoted: false }

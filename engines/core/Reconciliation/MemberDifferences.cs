@@ -175,6 +175,13 @@ internal static partial class MemberDifferences
     public static bool IsStarted(ReplicationStatus channel) =>
         channel is { Receiver: not ReplicationThreadState.Stopped, Applier: not ReplicationThreadState.Stopped };
 
+    /// <summary>
+    /// Whether a replica is known to have overcome an interruption. An openGauss standby that has restarted keeps the
+    /// lock of a failover without reporting it, so only its connection proves that.
+    /// </summary>
+    public static bool HasResumed(InstanceKey key, ReplicationStatus channel) =>
+        IsStarted(channel) && (key.Engine != DatabaseEngine.OpenGauss || channel.IsConnected);
+
     /// <summary>Whether the receiver stopped because the source cannot send what follows the replica's position.</summary>
     public static bool IsRefused(ReplicationStatus channel) =>
         channel

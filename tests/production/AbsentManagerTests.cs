@@ -1,0 +1,57 @@
+namespace Ham4Db.Production.Tests;
+
+/// <summary>The primary's host fails while no manager runs, in the layout whose store is on that primary.</summary>
+public sealed class AbsentManagerTests(Supplies supplies)
+{
+    private static readonly string[] Managers = ["m1", "m2", "m3"];
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task Managers_that_start_again_replace_it(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab);
+        await lab.AddAsync(Manual.Commands.Select(line => line.Host).Distinct());
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+
+        await shop.SurviveAsync("every manager, then the primary", async () =>
+        {
+            await ControlManagersAsync(lab, "stop");
+            await lab.ControlAsync("off", "db1");
+            await ControlManagersAsync(lab, "start");
+            await shop.UntilWrittenAsync(DateTimeOffset.UtcNow);
+            await lab.ControlAsync("on", "db1");
+        });
+    }
+
+    [LongFact]
+    public async Task With_a_standby_site_PostgreSQL_boots_read_only_until_a_manager_confirms_it()
+    {
+        await using var lab = new Lab(supplies, "postgresql");
+        using var shop = new Shop(lab);
+        await lab.AddAsync(Lab.Numbers.Keys);
+        await shop.FollowManualAsync();
+        await shop.RunAsync("m1", "ham4db token");
+        await shop.RunAsync("db4", "ham4db-agent join m1:3000 --token TOKEN");
+        await shop.RunAsync("m1", "ham4db replica add db4 --cluster shop");
+        await shop.RunAsync("m1", "ham4db place db4:5432 --site dr");
+        shop.Servers.Add("db4");
+        await shop.StartWritingAsync();
+        await lab.UntilAsync("db1", "grep -i '\"hasStandbySite\": *true' /var/lib/ham4db-agent/lease.json");
+
+        await shop.SurviveAsync("reboot of the primary without managers", async () =>
+        {
+            await ControlManagersAsync(lab, "stop");
+            await lab.RunAsync("db1", "systemctl disable ham4db-agent; sync -f /");
+            await lab.ControlAsync("off", "db1");
+            await lab.ControlAsync("on", "db1");
+            await lab.UntilAsync("db1", "pg_isready");
+            Assert.Equal("t", await lab.QueryAsync("db1", "SELECT pg_is_in_recovery()"));
+            await lab.RunAsync("db1", "systemctl enable --now ham4db-agent");
+            await ControlManagersAsync(lab, "start");
+        });
+    }
+
+    private static Task<string[]> ControlManagersAsync(Lab lab, string command) =>
+        Task.WhenAll(Managers.Select(manager => lab.RunAsync(manager, $"systemctl {command} ham4db")));
+}
