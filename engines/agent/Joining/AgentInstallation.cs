@@ -210,9 +210,11 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             TimeoutStartSec=30
             User={user}
             Group={group}
+            SupplementaryGroups=ham4db-agent
+            EnvironmentFile=-/etc/ham4db/agent.env
             StateDirectory=ham4db-agent
             StateDirectoryMode=0700
-            ExecStart=-{Program} --at-boot --config {AgentOptionsReader.DefaultFile}
+            ExecStart={Program} --at-boot --config {AgentOptionsReader.DefaultFile}
 
             [Install]
             WantedBy=multi-user.target

@@ -13,7 +13,7 @@ public sealed class DurableNamesTests
 {
     private const string Functions = """
         Api AskBeforeOperation AskBeforeRecovery ClusterEntity Decide DiscoverInstance DiscoverLater ExecuteOperation ExecuteRepair OperateCluster PrepareFailover PrepareOperation
-        PrepareRepair PrepareSwitchover Probe ProbeShard PromoteCandidate Purge RecoverCluster RejoinDemoted RejoinInstance RejoinOldPrimary RepointReplicas SwitchPrimary UndoFailover Upkeep
+        PrepareRepair PrepareTakeover Probe ProbeShard PromoteCandidate Purge RecoverCluster RejoinDemoted RejoinInstance RejoinOldPrimary RepointReplicas SwitchPrimary UndoFailover Upkeep
         """;
 
     private const string Operations = """

@@ -58,7 +58,7 @@ public sealed class ReplayCheckTests
             check.RunAsync(input, standby with { Replication = status }, ApiHost.Cancellation)
         );
 
-        Assert.Equal(isRefused, refusal is RecoverySupersededException);
+        Assert.Equal(isRefused, refusal is PromotionUnsafeException);
         Assert.Equal(isRefused, await check.FindDoubtAsync(input, ApiHost.Cancellation) is null);
     }
 }

@@ -50,7 +50,7 @@ public sealed class SiteAndJobTests
             host.PostAsync($"{Cluster}/placement", $$"""{"instances":["{{keys[2]}}"],{{rule}}}""");
 
         async Task<string> FindCandidateAsync() =>
-            $"{(await host.PostAsync($"{Cluster}/failover?dryRun=true", "{}")).Raw.GetProperty("candidate")}";
+            $"{(await host.PostAsync($"{Cluster}/force-failover?dryRun=true", "{}")).Raw.GetProperty("candidate")}";
     }
 
     [Fact]
