@@ -30,6 +30,8 @@ public sealed class SiteTests(Chromium chromium)
         var dialog = page.GetByRole(AriaRole.Dialog);
 
         await visit.ChooseActionAsync("Zones and sites");
+        await Assertions.Expect(visit.Confirm("Save this server")).ToBeVisibleAsync();
+        Assert.Empty(await Accessibility.CheckAsync(page));
         foreach (var server in new[] { 2, 3 })
         {
             await dialog.GetByRole(AriaRole.Combobox).SelectOptionAsync($"{fleet.Key(server)}");
@@ -38,11 +40,12 @@ public sealed class SiteTests(Chromium chromium)
             await Assertions.Expect(dialog).ToContainTextAsync("Saved.");
         }
 
-        Assert.Empty(await Accessibility.CheckAsync(page));
         await page.Keyboard.PressAsync("Escape");
         await Assertions.Expect(sites).ToContainTextAsync($"Follows the primary through {fleet.Key(2)}");
         await Assertions.Expect(page.Locator($"[data-instance='{fleet.Key(3)}']")).ToContainTextAsync("site dr");
-        await Assertions.Expect(page.Locator(".headline")).ToHaveAttributeAsync("data-state", "healthy");
+        await Assertions
+            .Expect(page.Locator($"[data-instance='{fleet.Key(2)}']"))
+            .ToContainTextAsync("intermediate", new() { IgnoreCase = true });
         await visit.PictureAsync("live-sites");
 
         await visit.ChooseActionAsync("Switch sites");

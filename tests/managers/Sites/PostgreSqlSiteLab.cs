@@ -41,7 +41,16 @@ internal sealed class PostgreSqlSiteLab : SiteLab
             ],
             Token
         );
-        return records.AsSpan().Count("desc: COMMIT");
+        // Autovacuum commits transactions of its own.
+        var table = await _topology
+            .Nodes[successor]
+            .QueryAsync<string>("SELECT pg_relation_filenode('writes')::text", Token);
+        return records
+            .Split('\n')
+            .Count(line =>
+                line.Contains("desc: INSERT", StringComparison.Ordinal)
+                && line.Contains($"/{table} blk", StringComparison.Ordinal)
+            );
     }
 
     public override async Task<IEnumerable<int>> ReadAcknowledgersAsync(int primary)

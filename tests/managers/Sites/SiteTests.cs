@@ -99,7 +99,7 @@ public sealed class SiteTests
         await lab.AwaitHealthAsync();
         Assert.Equal(lost.Count, await lab.CountExportedRowsAsync(0, primary));
         Assert.Contains(
-            $"{lost.Count} transactions",
+            engine == "mariadb" ? $"{lost.Count} transactions lost: found on" : "lost: found on",
             $"{await lab.Manager.TryGetAsync("api/v2/recoveries")}",
             StringComparison.Ordinal
         );
