@@ -35,6 +35,7 @@ public sealed class AbsentManagerTests(Supplies supplies)
         await shop.RunAsync("db4", "ham4db-agent join m1:3000 --token TOKEN");
         await shop.RunAsync("m1", "ham4db replica add db4 --cluster shop");
         await shop.RunAsync("m1", "ham4db place db4:5432 --site dr");
+        await shop.RunAsync("lb1", Manual.Commands.Single(line => line.Host == "lb1").Command);
         shop.Servers.Add("db4");
         await shop.StartWritingAsync();
         await lab.UntilAsync("db1", "grep -i '\"hasStandbySite\": *true' /var/lib/ham4db-agent/lease.json");
