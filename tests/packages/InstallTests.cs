@@ -88,13 +88,13 @@ public sealed class InstallTests(BuiltPackages packages)
             StringComparison.Ordinal
         );
         Assert.Equal(
-            "takeover",
+            "switchover",
             await debian.RunAsync(
-                """. /usr/share/bash-completion/completions/ham4db; COMP_LINE='ham4db takeo' COMP_POINT=12 COMP_WORDS=(ham4db takeo) COMP_CWORD=1; _ham4db; echo "${COMPREPLY[@]}" """
+                """. /usr/share/bash-completion/completions/ham4db; COMP_LINE='ham4db switc' COMP_POINT=12 COMP_WORDS=(ham4db switc) COMP_CWORD=1; _ham4db; echo "${COMPREPLY[@]}" """
             )
         );
         Assert.Contains(
-            "takeover",
+            "switchover",
             await debian.RunAsync("zcat /usr/share/man/man1/ham4db.1.gz"),
             StringComparison.Ordinal
         );
