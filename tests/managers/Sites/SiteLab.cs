@@ -67,8 +67,6 @@ internal abstract class SiteLab : IAsyncDisposable
         return Servers.ToList().FindIndex(source => source.Host == host);
     }
 
-    
-
     public Task AwaitAcknowledgersAsync(int primary, params int[] servers) =>
         Cluster.WaitAsync($"only {string.Join(", ", servers)} acknowledge", async () =>
             (await ReadAcknowledgersAsync(primary)).Order().SequenceEqual(servers)
