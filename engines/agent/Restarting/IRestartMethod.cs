@@ -6,7 +6,7 @@ internal interface IRestartMethod
     /// <summary>Whether a process that is gone has left the files that an orderly shutdown removes.</summary>
     bool HasCrashed(SeenServer server);
 
-    /// <summary>Why the server must stay down for now; null if it may start.</summary>
+    /// <summary>Why the server must not be started yet; null if it may start.</summary>
     string? WhyNotStart(SeenServer server);
 
     /// <summary>Starts the server so that it refuses writes. A cancellation leaves it starting.</summary>

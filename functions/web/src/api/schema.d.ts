@@ -1587,7 +1587,7 @@ export interface components {
             kind: components["schemas"]["JobKind"] | null;
             /**
              * Format: date-time
-             * @description When to begin, with a UTC offset; null for now.
+             * @description When to begin, with a UTC offset; null to begin immediately.
              */
             at?: null | string;
             /** @description The new primary of a switchover, as host:port; null for the best replica. */

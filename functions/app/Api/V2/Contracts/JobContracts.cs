@@ -5,7 +5,7 @@ namespace Ham4Db.Functions.Api.V2.Contracts;
 
 /// <summary>A drill, a switchover or a rolling restart to run.</summary>
 /// <param name="Kind">What to run.</param>
-/// <param name="At">When to begin, with a UTC offset; null for now.</param>
+/// <param name="At">When to begin, with a UTC offset; null to begin immediately.</param>
 /// <param name="To">The new primary of a switchover, as host:port; null for the best replica.</param>
 /// <param name="Fault">The fault of a drill; null for kill.</param>
 /// <param name="SwitchBack">A drill ends with a switchover to the old primary.</param>
