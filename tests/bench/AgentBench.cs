@@ -58,7 +58,7 @@ internal static class AgentBench
             }
 
             await Task.Delay(TimeSpan.FromSeconds(5));
-            var idle = ResidentMegabytes(agent.Id);
+            var idle = ProcessFigures.ResidentMegabytes(agent.Id);
             using var channel = GrpcChannel.ForAddress($"http://127.0.0.1:{Port}");
             var client = new InstanceAgent.InstanceAgentClient(channel);
             var times = new List<double>();
@@ -79,7 +79,7 @@ internal static class AgentBench
             times.Sort();
             Console.WriteLine($"binary                {new FileInfo(program).Length / 1048576.0:0.0} MB");
             Console.WriteLine($"resident, idle        {idle:0.0} MB");
-            Console.WriteLine($"resident, afterwards  {ResidentMegabytes(agent.Id):0.0} MB");
+            Console.WriteLine($"resident, afterwards  {ProcessFigures.ResidentMegabytes(agent.Id):0.0} MB");
             Console.WriteLine(
                 $"collection            median {times[times.Count / 2]:0} ms, 95% {times[times.Count * 95 / 100]:0} ms, longest {times[^1]:0} ms"
             );
@@ -104,14 +104,6 @@ internal static class AgentBench
             return false;
         }
     }
-
-    private static double ResidentMegabytes(int pid) =>
-        File.ReadLines($"/proc/{pid}/status")
-            .First(line => line.StartsWith("VmRSS:", StringComparison.Ordinal))
-            .Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)[1]
-            is var kilobytes
-            ? double.Parse(kilobytes, CultureInfo.InvariantCulture) / 1024
-            : 0;
 
     private static async Task<string> PublishAsync()
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
+using Ham4Db.Bench.Rivals;
 
 namespace Ham4Db.Bench;
 
@@ -44,6 +45,7 @@ internal static class CostBench
         await using var tables = await CountedTables.StartAsync();
         await using var fleet = await SimulationProcess.StartAsync(instances, ClusterSize, writes);
         await using var service = await ServiceProcess.StartAsync(
+            Product.Ours,
             new()
             {
                 ["Storage"] = tables.ConnectionString,

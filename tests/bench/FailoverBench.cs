@@ -14,10 +14,7 @@ internal static class FailoverBench
             ? [engine]
             : ["mariadb", "mysql", "postgresql", "opengauss"];
         string[] faults = BenchArguments.Find(args, "--fault") is { } fault ? [fault] : ["kill", "hang", "takeover"];
-        var (rival, managers) = (
-            BenchArguments.Find(args, "--rival"),
-            int.Parse(BenchArguments.Find(args, "--managers") ?? "1")
-        );
+        var managers = int.Parse(BenchArguments.Find(args, "--managers") ?? "1");
         if (BenchArguments.Find(args, "--settle") is { } seconds)
         {
             RivalBench.Settling = TimeSpan.FromSeconds(int.Parse(seconds));
@@ -32,13 +29,15 @@ internal static class FailoverBench
         }
 
         var code = 0;
-        // A rival speaks orchestrator's API, which knows MySQL and MariaDB only.
         foreach (var one in engines)
         {
+            // A rival speaks orchestrator's API, which knows MySQL and MariaDB only.
+            var products = Product.From(args).FindAll(product => product.Rival is null || one != "postgresql");
+            var setup = new BenchSetup(one, IsProtected: args.Contains("--protected"));
             code |=
                 one == "opengauss"
                     ? await RunOpenGaussAsync(faults, rounds)
-                    : await RivalBench.RunAsync(one == "postgresql" ? null : rival, one, faults, managers, rounds);
+                    : await RivalBench.RunAsync(products, setup, faults, managers, rounds);
         }
         return code;
     }

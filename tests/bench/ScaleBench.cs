@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Ham4Db.Bench.Rivals;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Bench;
@@ -29,17 +30,20 @@ internal static class ScaleBench
         var kills = int.Parse(BenchArguments.Find(args, "--kills") ?? "5", CultureInfo.InvariantCulture);
         foreach (var size in sizes)
         {
-            Console.WriteLine(
-                JsonSerializer.Serialize(await MeasureAsync(size, TimeSpan.FromSeconds(seconds), kills), Format)
-            );
+            foreach (var product in Product.From(args).Where(product => product.Rival is null))
+            {
+                var result = await MeasureAsync(product, size, TimeSpan.FromSeconds(seconds), kills);
+                Console.WriteLine($"{product.Name}: {JsonSerializer.Serialize(result, Format)}");
+            }
         }
         return Environment.ExitCode;
     }
 
-    private static async Task<ScaleResult> MeasureAsync(int instances, TimeSpan duration, int kills)
+    private static async Task<ScaleResult> MeasureAsync(Product product, int instances, TimeSpan duration, int kills)
     {
         await using var fleet = await SimulationProcess.StartAsync(instances, ClusterSize, WritesPerSecond);
         await using var service = await ServiceProcess.StartAsync(
+            product,
             new()
             {
                 ["MySQLTopologyUser"] = "manager",

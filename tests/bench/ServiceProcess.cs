@@ -16,16 +16,16 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
     private readonly Process _process;
     private readonly HttpClient _http = new();
 
-    private ServiceProcess(Dictionary<string, object> options)
+    private ServiceProcess(Product product, Dictionary<string, object> options)
     {
         options["ListenAddress"] = "127.0.0.1:0";
         options["DataFolder"] = Path.Combine(_folder, "data");
         var file = Path.Combine(_folder, "ham4db.conf.json");
         File.WriteAllText(file, JsonSerializer.Serialize(options));
-        string[] arguments = [.. Contender.Service[1..], "up", "--config", file];
+        string[] arguments = [.. product.Service[1..], "up", "--config", file];
         _process = new Process
         {
-            StartInfo = new ProcessStartInfo(Contender.Service[0], arguments)
+            StartInfo = new ProcessStartInfo(product.Service[0], arguments)
             {
                 UseShellExecute = false,
                 RedirectStandardOutput = true,
@@ -38,6 +38,10 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
     }
+
+    public int Id => _process.Id;
+
+    public Uri Address => _http.BaseAddress!;
 
     public TimeSpan ProcessorTime
     {
@@ -57,9 +61,9 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
         }
     }
 
-    public static async Task<ServiceProcess> StartAsync(Dictionary<string, object> options)
+    public static async Task<ServiceProcess> StartAsync(Product product, Dictionary<string, object> options)
     {
-        var service = new ServiceProcess(options);
+        var service = new ServiceProcess(product, options);
         service._http.BaseAddress = await service._listens.Task.WaitAsync(StartedWithin);
         return service;
     }

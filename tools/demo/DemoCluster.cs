@@ -10,20 +10,8 @@ namespace Ham4Db.Cli.Demo;
 /// <summary>Five servers of an engine that replicate from each other, and their agents.</summary>
 internal sealed class DemoCluster : IAsyncDisposable
 {
-    // A former MySQL primary that has diverged is rebuilt with it.
-    private const string ClonePlugin = "plugin-load-add=mysql_clone.so";
-
     // A primary, two standbys, and one below each of these.
     private static readonly TopologyLayout Layout = new([-1, 0, 0, 1, 2]);
-
-    // A protected cluster needs these, and commits that wait for the longest time that the server allows.
-    private static readonly IReadOnlyList<string> Durable =
-    [
-        "sync-binlog=1",
-        "innodb-flush-log-at-trx-commit=1",
-        $"loose-rpl-semi-sync-master-timeout={uint.MaxValue}",
-        $"loose-rpl-semi-sync-source-timeout={uint.MaxValue}",
-    ];
 
     private readonly IAsyncDisposable _topology;
     private readonly Func<IDatabaseServer, IReadOnlyList<Uri>, Task<IAsyncDisposable>>? _startAgent;
@@ -118,13 +106,8 @@ internal sealed class DemoCluster : IAsyncDisposable
                 await Topology.StartAsync(
                     new()
                     {
-                        Flavor = engine == DemoEngine.MySql ? ServerFlavor.MySql : ServerFlavor.MariaDb,
-                        ExtraSettings = Enumerable
-                            .Range(0, TopologyLayout.FiveNodes.SourceOf.Count)
-                            .ToDictionary(
-                                i => i,
-                                _ => engine == DemoEngine.MySql ? [.. Durable, ClonePlugin] : Durable
-                            ),
+                        Flavor = FlavorOf(engine),
+                        ExtraSettings = ProtectedSettings.Of(FlavorOf(engine), TopologyLayout.FiveNodes),
                         Progress = progress,
                     },
                     cancellationToken
@@ -159,6 +142,9 @@ internal sealed class DemoCluster : IAsyncDisposable
 
         await _topology.DisposeAsync();
     }
+
+    private static ServerFlavor FlavorOf(DemoEngine engine) =>
+        engine == DemoEngine.MySql ? ServerFlavor.MySql : ServerFlavor.MariaDb;
 
     private static DemoCluster ForMySql(DemoEngine engine, Topology topology) =>
         new(

@@ -6,14 +6,15 @@ namespace Ham4Db.Topologies;
 /// <summary>The agent's own program.</summary>
 public static class AgentExecutable
 {
-    // The one that was built with this, else the one of its package.
-    private static readonly string[] Command = typeof(AgentExecutable)
-        .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-        .SingleOrDefault(m => m.Key == "Agent")
-        ?.Value
-        is { } built
-        ? ["dotnet", built]
-        : ["ham4db-agent"];
+    /// <summary>The agent that was built with this, or else the package's. A benchmark can name another.</summary>
+    public static string[] Command { get; set; } =
+        typeof(AgentExecutable)
+            .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .SingleOrDefault(m => m.Key == "Agent")
+            ?.Value
+            is { } built
+            ? ["dotnet", built]
+            : ["ham4db-agent"];
 
     /// <summary>False where only the service's package is installed.</summary>
     public static bool IsInstalled =>

@@ -3,17 +3,19 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Ham4Db.Storage.Tests;
 using Ham4Db.Topologies;
+using Ham4Db.Topologies.PostgreSql;
 
 namespace Ham4Db.Bench.Rivals;
 
 /// <summary>The managers of one product, each a process: Ham4Db, or any program that reads orchestrator's configuration and speaks its API.</summary>
-/// <param name="rival">A shell's command in which {config} stands for the configuration file; null for Ham4Db.</param>
+/// <param name="product">Which.</param>
 /// <param name="servers">What they watch.</param>
-internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDisposable
+internal sealed class Contender(Product product, BenchServers servers) : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("ham4db-rival-").FullName;
     private readonly HttpClient _http = new();
     private readonly List<(string Api, Process Process)> _managers = [];
+    private readonly List<string[]> _commands = [];
     private Topology? _store;
     private AzuriteServer? _azurite;
 
@@ -23,6 +25,17 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
     /// <summary>How Ham4Db is started.</summary>
     public static string[] Service { get; set; } = ["dotnet", Path.Combine(AppContext.BaseDirectory, "ham4db.dll")];
 
+    /// <summary>Settings of Ham4Db beyond those of the servers. With <c>Storage</c>, no server is started for the store.</summary>
+    public Dictionary<string, object> Settings { get; init; } = [];
+
+    /// <summary>Holds a directory for each manager.</summary>
+    public string Folder => _folder;
+
+    /// <summary>The API of each manager.</summary>
+    public IReadOnlyList<string> Apis => [.. _managers.Select(manager => manager.Api)];
+
+    private bool HasAgents => product.IsOurs && servers.IsProtected;
+
     /// <summary>The managers, and the database that they share.</summary>
     public IEnumerable<int> ProcessIds =>
         _managers.Select(manager => manager.Process.Id).Concat(_store?.Servers.Select(server => server.Pid) ?? []);
@@ -30,12 +43,12 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
     /// <summary>Returns when each of them knows all servers, and one leads.</summary>
     public async Task StartAsync(int count, CancellationToken cancellationToken)
     {
-        if (rival is null && Host is not null)
+        if (product.Rival is null && Host is not null)
         {
             _azurite = new AzuriteServer { HasQueues = true, HasBlobs = true };
             await _azurite.InitializeAsync();
         }
-        else if (rival is null && count > 1)
+        else if (product.Rival is null && count > 1 && !Settings.ContainsKey("Storage"))
         {
             _store = await Topology.StartAsync(
                 new TopologyOptions { Layout = new([-1]), SemiSync = false },
@@ -55,13 +68,14 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
                 FreeAddress()
             );
             var settings = Common(address)
-                .Concat(rival is null ? Own(folder) : OfRival(folder, peer, peers))
+                .Concat(product.Rival is null ? Own(folder) : OfRival(folder, peer, peers))
                 .ToDictionary();
             var file = Path.Combine(folder, "conf.json");
             await File.WriteAllTextAsync(file, JsonSerializer.Serialize(settings), cancellationToken);
             var command = _azurite is null
                 ? CommandFor(file)
                 : Host!.CommandFor(address, _azurite.ConnectionString, settings);
+            _commands.Add(command);
             _managers.Add(
                 ($"http://{address}/api/", await CompanionProcess.StartAsync(command, Path.Combine(folder, "log")))
             );
@@ -96,6 +110,48 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
         {
             await Task.Delay(500, cancellationToken);
         }
+
+        if (HasAgents)
+        {
+            await servers.StartAgentsAsync([.. Apis.Select(api => new Uri(new Uri(api), "/"))]);
+            await UntilProtectedAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>The summary of the only cluster, as the first manager reports it; null if it does not answer.</summary>
+    public async Task<JsonElement?> FindClusterAsync() =>
+        await TryGetAsync(_managers[0].Api + "v2/clusters") is { ValueKind: JsonValueKind.Array } clusters
+        && clusters.GetArrayLength() == 1
+            ? clusters[0]
+            : null;
+
+    /// <summary>Waits until the cluster is protected.</summary>
+    /// <exception cref="InvalidOperationException">The wait was canceled; the message has the cluster's state.</exception>
+    public async Task UntilProtectedAsync(CancellationToken cancellationToken)
+    {
+        while (await FindClusterAsync() is var cluster && !IsProtected(cluster))
+        {
+            if (cancellationToken.IsCancellationRequested)
+            {
+                throw new InvalidOperationException($"The cluster is not protected: {cluster}");
+            }
+            await Task.Delay(500, CancellationToken.None);
+        }
+
+        static bool IsProtected(JsonElement? cluster) =>
+            cluster?.GetProperty("protection") is { ValueKind: JsonValueKind.Object } protection
+            && protection.GetProperty("isProtected").GetBoolean();
+    }
+
+    /// <summary>Sends SIGKILL to the last manager and starts it again.</summary>
+    public async Task RestartLastAsync()
+    {
+        var (api, process) = _managers[^1];
+        process.Kill();
+        await process.WaitForExitAsync();
+        process.Dispose();
+        var log = Path.Combine(_folder, $"{_managers.Count - 1}", "log");
+        _managers[^1] = (api, await CompanionProcess.StartAsync(_commands[^1], log));
     }
 
     /// <summary>The one that would replace the primary: the rival's leader, and of ours the one that probes the cluster.</summary>
@@ -103,12 +159,12 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
     {
         foreach (var (api, process) in _managers)
         {
-            if (await TryGetAsync(api + (rival is null ? "v2/work" : "leader-check")) is not { } answer)
+            if (await TryGetAsync(api + (product.Rival is null ? "v2/work" : "leader-check")) is not { } answer)
             {
                 continue;
             }
             if (
-                rival is not null
+                product.Rival is not null
                 || answer
                     .GetProperty("probers")[0]
                     .GetProperty("process")
@@ -122,10 +178,14 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
         throw new InvalidOperationException("No manager is in charge.");
     }
 
-    public async Task SwitchOverAsync(IDatabaseServer successor, CancellationToken cancellationToken)
+    public async Task SwitchOverAsync(
+        IDatabaseServer primary,
+        IDatabaseServer successor,
+        CancellationToken cancellationToken
+    )
     {
         using var answer = await _http.GetAsync(
-            $"{_managers[0].Api}graceful-master-takeover-auto/{servers.Primary.Host}/{servers.Primary.Port}/{successor.Host}/{successor.Port}",
+            $"{_managers[0].Api}graceful-master-takeover-auto/{primary.Host}/{primary.Port}/{successor.Host}/{successor.Port}",
             cancellationToken
         );
         if (!answer.IsSuccessStatusCode)
@@ -141,7 +201,7 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
     /// <summary>When each phase of our latest recovery had ended; nothing of a rival.</summary>
     public async Task<Dictionary<string, DateTimeOffset>> ReadPhasesAsync(CancellationToken cancellationToken)
     {
-        if (rival is not null)
+        if (product.Rival is not null)
         {
             return [];
         }
@@ -202,12 +262,12 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static string FreeAddress() => $"127.0.0.1:{FreePorts.Choose()}";
+    private string FreeAddress() => $"{servers.ManagerHost}:{FreePorts.Choose()}";
 
     private string[] CommandFor(string file) =>
-        rival is null
-            ? [.. Service, "up", "--config", file]
-            : ["sh", "-c", "exec " + rival.Replace("{config}", file, StringComparison.Ordinal)];
+        product.Rival is null
+            ? [.. product.Service, "up", "--config", file]
+            : ["sh", "-c", "exec " + product.Rival.Replace("{config}", file, StringComparison.Ordinal)];
 
     private Dictionary<string, object> Common(string address) =>
         new(servers.Settings)
@@ -219,7 +279,18 @@ internal sealed class Contender(string? rival, BenchServers servers) : IAsyncDis
 
     private Dictionary<string, object> Own(string folder)
     {
-        Dictionary<string, object> settings = new() { ["DataFolder"] = Path.Combine(folder, "data") };
+        Dictionary<string, object> settings = new(Settings) { ["DataFolder"] = Path.Combine(folder, "data") };
+        if (HasAgents)
+        {
+            settings["DataLossPolicy"] = "require";
+            settings["AgentToken"] = NodeAgent.Token;
+            settings["AgentAllowPlaintext"] = true;
+        }
+        if (HasAgents && servers.Owner is Topology topology)
+        {
+            settings["MySQLReplicationUser"] = topology.ReplicationUser;
+            settings["MySQLReplicationPassword"] = topology.ReplicationPassword;
+        }
         if (_store is not null)
         {
             settings["Storage"] = $"mysql://store:secret@127.0.0.1:{_store.Primary.Port}/ham4db";

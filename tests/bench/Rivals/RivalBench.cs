@@ -4,7 +4,7 @@ using Ham4Db.Topologies;
 
 namespace Ham4Db.Bench.Rivals;
 
-/// <summary>Ham4Db as a process, in turn with a rival where there is one, each round on five new servers. The client asks the servers who takes writes, so that no product's API counts.</summary>
+/// <summary>Ham4Db as a process, in turn with a rival where there is one, each round on new servers. The client asks the servers who takes writes, so that no product's API counts.</summary>
 internal static class RivalBench
 {
     private const string LostRows = "lost rows";
@@ -15,14 +15,14 @@ internal static class RivalBench
     /// <summary>From discovery to the fault. orchestrator recovers nothing in its first seconds; .NET optimises its code for about a minute.</summary>
     public static TimeSpan Settling { get; set; } = TimeSpan.FromSeconds(6);
 
-    /// <param name="rival">Its command; null for none.</param>
-    /// <param name="engine">The servers.</param>
-    /// <param name="faults">kill, hang or takeover.</param>
-    /// <param name="managers">Of several, the one in charge dies with the primary.</param>
+    /// <param name="products">They take turns.</param>
+    /// <param name="setup">The servers.</param>
+    /// <param name="faults">kill, hang, partition or takeover.</param>
+    /// <param name="managers">Of several, the one in charge dies with a killed or hung primary.</param>
     /// <param name="rounds">For each fault and product.</param>
     public static async Task<int> RunAsync(
-        string? rival,
-        string engine,
+        IReadOnlyList<Product> products,
+        BenchSetup setup,
         IEnumerable<string> faults,
         int managers,
         int rounds
@@ -31,59 +31,38 @@ internal static class RivalBench
         var code = 0;
         foreach (var fault in faults)
         {
-            List<(string? Command, string Name, double Value)> figures = [];
-            foreach (var command in Enumerable.Range(0, rounds).SelectMany(_ => new[] { null, rival }.Distinct()))
+            var comparison = new Comparison([.. products.Select(product => product.Name)]);
+            foreach (var product in Enumerable.Range(0, rounds).SelectMany(_ => products))
             {
                 try
                 {
-                    figures.AddRange(
-                        (await MeasureAsync(command, engine, fault, managers)).Select(figure =>
-                            (command, figure.Key, figure.Value)
-                        )
-                    );
+                    var figures = await MeasureAsync(product, setup, fault, managers);
+                    comparison.Add(product.Name, figures);
+                    code |= product.IsOurs && (figures[LostRows] > 0 || figures[MostWritable] > 1) ? 1 : 0;
                 }
                 catch (Exception exception) when (exception is InvalidOperationException or OperationCanceledException)
                 {
-                    Console.WriteLine($"A round of {command ?? "Ham4Db"} failed: {exception.Message}");
+                    Console.WriteLine($"A round of {product.Name} failed: {exception.Message}");
                     code = 1;
                 }
             }
 
-            if (figures.Exists(figure => figure is (null, LostRows, > 0) or (null, MostWritable, > 1)))
-            {
-                code = 1;
-            }
-            Console.WriteLine(
-                $"{$"{engine}, {fault}, managers: {managers}", -36}{"Ham4Db", -32}{"rival", -32}rival / Ham4Db"
-            );
-            foreach (var row in figures.GroupBy(figure => figure.Name))
-            {
-                var (ours, theirs) = (
-                    Statistics.Of(row.Where(f => f.Command is null).Select(f => f.Value)),
-                    Statistics.Of(row.Where(f => f.Command is not null).Select(f => f.Value))
-                );
-                Console.WriteLine(
-                    $"  {row.Key, -34}{Cell(ours), -32}{Cell(theirs), -32}{(ours.Median > 0 && theirs.Count > 0 ? $"{theirs.Median / ours.Median:F1}" : "")}"
-                );
-            }
+            comparison.Print($"{setup.Engine}, {fault}, managers: {managers}");
         }
 
         return code;
     }
 
-    private static string Cell(Statistics figures) =>
-        figures.Count == 0 ? "" : $"{figures.Median:F0} ({figures.Min:F0} to {figures.Max:F0}; {figures.Count})";
-
     private static async Task<Dictionary<string, double>> MeasureAsync(
-        string? rival,
-        string engine,
+        Product product,
+        BenchSetup setup,
         string fault,
         int managers
     )
     {
-        await using var servers = await BenchServers.StartAsync(engine);
+        await using var servers = await BenchServers.StartAsync(setup with { HasNetwork = fault == "partition" });
         using var limit = new CancellationTokenSource(Settling + TimeSpan.FromMinutes(2));
-        await using var contender = new Contender(rival, servers);
+        await using var contender = new Contender(product, servers);
         await contender.StartAsync(managers, limit.Token);
         var hasFailed = false;
         var replicas = await Task.WhenAll(
@@ -104,7 +83,7 @@ internal static class RivalBench
         // Under the Functions host, most of the work is done in child processes, which are not counted.
         var figures = managers > 1 && Contender.Host is null ? await MeasureCostAsync(contender) : [];
 
-        if (managers > 1 && fault != "takeover")
+        if (managers > 1 && fault is ("kill" or "hang"))
         {
             (await contender.FindInChargeAsync()).Kill(entireProcessTree: Contender.Host is not null);
         }
@@ -118,21 +97,25 @@ internal static class RivalBench
         {
             servers.Primary.Hang();
         }
+        else if (fault == "partition")
+        {
+            await servers.Network!.Links.IsolateAsync(0, limit.Token);
+        }
         else
         {
-            await contender.SwitchOverAsync(servers.All[1], limit.Token);
+            await contender.SwitchOverAsync(servers.Primary, servers.All[1], limit.Token);
         }
         if (fault == "takeover")
         {
             figures["whole call, ms"] = (RunClock.Now - faultAt).TotalMilliseconds;
         }
-        var first = await writer.WaitForAsync(write => write.Port != servers.Primary.Port, limit.Token);
+        var first = await writer.WaitForAsync(write => !IsOn(write, servers.Primary), limit.Token);
         await writer.StopAsync();
         figures["without writes, ms"] = (
-            first.AcknowledgedAt - writer.Acknowledged.Last(write => write.Port == servers.Primary.Port).AcknowledgedAt
+            first.AcknowledgedAt - writer.Acknowledged.Last(write => IsOn(write, servers.Primary)).AcknowledgedAt
         ).TotalMilliseconds;
         figures[LostRows] = (
-            await writer.VerifyNoneLostAsync(servers.All.Single(server => server.Port == first.Port), limit.Token)
+            await writer.VerifyNoneLostAsync(servers.All.Single(server => IsOn(first, server)), limit.Token)
         ).Count;
         figures[MostWritable] = checker.MaxSimultaneouslyWritable;
         foreach (var (phase, at) in await contender.ReadPhasesAsync(limit.Token))
@@ -150,6 +133,9 @@ internal static class RivalBench
         }
         return figures;
     }
+
+    private static bool IsOn(AcknowledgedWrite write, IDatabaseServer server) =>
+        write.Host == server.Host && write.Port == server.Port;
 
     // It wakes as writable as it was.
     private static async Task<double> WakeAsync(IDatabaseServer hung, WritableChecker checker)

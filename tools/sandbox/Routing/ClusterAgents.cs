@@ -8,6 +8,14 @@ public sealed class ClusterAgents : IAsyncDisposable
 {
     private readonly List<MySqlAgent> _mySql = [];
     private readonly Dictionary<string, Process> _postgreSql = [];
+    private readonly Dictionary<string, NetworkHost?> _hosts = [];
+
+    /// <summary>The agents' processes, in the order of their servers.</summary>
+    public IReadOnlyList<int> ProcessIds =>
+        [.. _mySql.Select(agent => agent.Pid), .. _postgreSql.Values.Select(process => process.Id)];
+
+    /// <summary>Sends SIGKILL to the last MySQL or MariaDB agent and starts it again.</summary>
+    public Task RestartLastAsync() => _mySql[^1].RestartAsync();
 
     /// <summary>Sends SIGKILL to every agent and starts it again.</summary>
     public async Task RestartAsync()
@@ -26,19 +34,21 @@ public sealed class ClusterAgents : IAsyncDisposable
         await Task.WhenAll(_mySql.Select(agent => agent.DisposeAsync().AsTask()));
     }
 
-    internal async Task StartAsync(Topology topology, Uri manager)
+    public async Task StartAsync(Topology topology, params Uri[] managers)
     {
         foreach (var server in topology.Servers)
         {
-            _mySql.Add(await MySqlAgent.StartAsync(server, manager));
+            _mySql.Add(await MySqlAgent.StartAsync(server, managers));
         }
     }
 
-    internal async Task StartAsync(PostgreSqlTopology topology, Uri manager)
+    public async Task StartAsync(PostgreSqlTopology topology, params Uri[] managers)
     {
         foreach (var node in topology.Nodes)
         {
-            await LaunchAsync(await NodeAgent.ConfigureAsync(topology, node, manager));
+            var file = await NodeAgent.ConfigureAsync(topology, node, managers);
+            _hosts[file] = node.NetworkHost;
+            await LaunchAsync(file);
         }
     }
 
@@ -50,5 +60,5 @@ public sealed class ClusterAgents : IAsyncDisposable
     }
 
     private async Task LaunchAsync(string file) =>
-        _postgreSql[file] = await AgentExecutable.StartWithUsAsync(file, file + ".log");
+        _postgreSql[file] = await AgentExecutable.StartWithUsAsync(file, file + ".log", _hosts[file]);
 }

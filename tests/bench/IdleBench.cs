@@ -1,0 +1,51 @@
+using System.Diagnostics;
+using Ham4Db.Bench.Rivals;
+using Ham4Db.Topologies;
+
+namespace Ham4Db.Bench;
+
+/// <summary>What a manager without clusters costs after its start and one request, and how long <c>ham4db status</c> takes.</summary>
+internal static class IdleBench
+{
+    private const int Commands = 5;
+
+    // By then the manager has prepared the code of a failover.
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(12);
+
+    public static async Task<int> RunAsync(string[] args)
+    {
+        var products = Product.From(args).FindAll(product => product.Rival is null);
+        var rounds = int.Parse(BenchArguments.Find(args, "--rounds") ?? "3");
+        var comparison = new Comparison([.. products.Select(product => product.Name)]);
+        foreach (var product in Enumerable.Range(0, rounds).SelectMany(_ => products))
+        {
+            await using var service = await ServiceProcess.StartAsync(product, []);
+            await RunStatusAsync(product, service.Address);
+            await Task.Delay(Settling);
+            comparison.Add(
+                product.Name,
+                new()
+                {
+                    ["CPU time since the start, ms"] = service.ProcessorTime.TotalMilliseconds,
+                    ["resident, MB"] = ProcessFigures.ResidentMegabytes(service.Id),
+                    ["private, MB"] = ProcessFigures.PrivateMegabytes(service.Id),
+                }
+            );
+            for (var command = 0; command < Commands; command++)
+            {
+                var took = await RunStatusAsync(product, service.Address);
+                comparison.Add(product.Name, new() { ["ham4db status, ms"] = took.TotalMilliseconds });
+            }
+        }
+
+        comparison.Print("an idle manager");
+        return 0;
+    }
+
+    private static async Task<TimeSpan> RunStatusAsync(Product product, Uri api)
+    {
+        var started = Stopwatch.GetTimestamp();
+        await Shell.RunAsync(product.Service[0], [.. product.Service[1..], "status", "--api", $"{api}"], default);
+        return Stopwatch.GetElapsedTime(started);
+    }
+}
