@@ -96,9 +96,14 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
         try
         {
             using var zip = new GZipStream(new MemoryStream(kept.Content.ToByteArray()), CompressionMode.Decompress);
-            var text = new byte[LongestCopy];
-            var length = zip.ReadAtLeast(text, text.Length, throwOnEndOfStream: false);
-            return TermCopy.Of(FleetJson.Read<ClusterState>(Encoding.UTF8.GetString(text, 0, length)));
+            using var text = new MemoryStream();
+            Span<byte> block = stackalloc byte[4096];
+            while (text.Length < LongestCopy && zip.Read(block) is > 0 and var length)
+            {
+                text.Write(block[..length]);
+            }
+
+            return TermCopy.Of(FleetJson.Read<ClusterState>(Encoding.UTF8.GetString(text.ToArray())));
         }
         catch (Exception exception) when (exception is InvalidDataException or JsonException)
         {

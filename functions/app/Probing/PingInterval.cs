@@ -5,15 +5,16 @@ using Ham4Db.Functions.State.Managers;
 namespace Ham4Db.Functions.Probing;
 
 /// <summary>
-/// How often healthy primaries are pinged: as configured, and less often where this process has more of them than its cores can ask.
-/// Late answers would be taken for failures. A kill is still noticed at once, by its closed connection.
+/// How often healthy primaries are pinged: as configured, and less often where this process has many of them for its cores.
+/// A hang is then noticed up to a second later. A kill is still noticed at once, by its closed connection.
 /// </summary>
 public sealed class PingInterval(Ham4DbOptions options)
 {
     /// <summary>The longest: one ping each tick.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(1);
 
-    private const int PerCoreAndSecond = 1000;
+    // At four a second, pings cost a large fleet more processor time than everything else together.
+    private const int PerCoreAndSecond = 100;
 
     private readonly ConcurrentDictionary<Shard, int> _clustersOfShards = new();
     private volatile int _clusters;

@@ -8,13 +8,13 @@ namespace Ham4Db.Functions.Tests.Monitoring;
 public sealed class LargeFleetTests
 {
     [Theory]
-    [InlineData(250, 500, 2, 250)]
-    [InlineData(250, 501, 2, 500)]
-    [InlineData(250, 1001, 2, 1000)]
+    [InlineData(250, 50, 2, 250)]
+    [InlineData(250, 51, 2, 500)]
+    [InlineData(250, 101, 2, 1000)]
     [InlineData(250, 100_000, 2, 1000)]
-    [InlineData(250, 2000, 8, 250)]
+    [InlineData(250, 200, 8, 250)]
     [InlineData(700, 2000, 2, 1000)]
-    public void Primaries_are_pinged_less_often_only_beyond_a_thousand_pings_a_second_and_core(
+    public void Primaries_are_pinged_less_often_only_beyond_a_hundred_pings_a_second_and_core(
         int configured,
         int clusters,
         int cores,

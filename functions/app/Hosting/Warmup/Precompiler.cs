@@ -41,53 +41,6 @@ internal static class Precompiler
         {
             Compile(method);
         }
-        if (type.IsValueType && type.IsAssignableTo(typeof(IAsyncStateMachine)))
-        {
-            CompileMachinery(type);
-        }
-    }
-
-    // The runtime makes its own copy of these for each async method. Whatever it no longer has is left out.
-    private static void CompileMachinery(Type machine)
-    {
-        var fields = machine.GetFields(Declared);
-        if (
-            fields.FirstOrDefault(f => f.Name.EndsWith("__builder", StringComparison.Ordinal))?.FieldType is not { } own
-        )
-        {
-            return;
-        }
-        var result = own.GenericTypeArguments.FirstOrDefault()
-            ?? Task.CompletedTask.GetType().GenericTypeArguments.FirstOrDefault()
-            ?? typeof(object);
-        var builder = typeof(AsyncTaskMethodBuilder<>).MakeGenericType(result);
-        var methods = new[] { own, builder, builder.Assembly.GetType($"{builder.Namespace}.AsyncMethodBuilderCore") }
-            .OfType<Type>()
-            .SelectMany(t => t.GetMethods(Declared))
-            .ToList();
-        foreach (var method in methods.Where(m => m.Name is "Start" or "GetStateMachineBox"))
-        {
-            Compile(method.MakeGenericMethod(machine));
-        }
-        foreach (
-            var awaiter in fields
-                .Select(f => f.FieldType)
-                .Where(t => t.IsAssignableTo(typeof(ICriticalNotifyCompletion)))
-        )
-        {
-            foreach (
-                var method in methods.Where(m =>
-                    m.Name == "AwaitUnsafeOnCompleted" && m.GetGenericArguments().Length == 2
-                )
-            )
-            {
-                Compile(method.MakeGenericMethod(awaiter, machine));
-            }
-        }
-        if (builder.GetNestedType("AsyncStateMachineBox`1", Declared) is { } box)
-        {
-            Compile(box.MakeGenericType(result, machine));
-        }
     }
 
     private static void Compile(MethodBase method)

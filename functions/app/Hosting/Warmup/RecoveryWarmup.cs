@@ -18,8 +18,8 @@ using Microsoft.Extensions.Hosting;
 namespace Ham4Db.Functions.Hosting.Warmup;
 
 /// <summary>
-/// A failover runs code that has never run in this process, and would spend most of its time on compiling it: even packages, which are compiled ahead,
-/// lack what async methods and JSON need. That is done here, once, soon after the start. It calls no server.
+/// A failover runs code that has never run in this process, and would spend most of its time on loading and compiling it.
+/// Even packages, which are compiled ahead, lack what JSON needs. That is done here, once, soon after the start. It calls no server.
 /// </summary>
 public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider time, ILogger<RecoveryWarmup> logger)
     : BackgroundService
