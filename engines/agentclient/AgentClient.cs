@@ -155,6 +155,50 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
+    /// <summary>Asks a replica's agent for how long the primary's agent has not tried to renew its write lease.</summary>
+    public Task<LeaseSilence> ReadLeaseSilenceAsync(
+        AgentAddress agent,
+        InstanceKey primary,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) =>
+                client
+                    .ReadLeaseSilenceAsync(new() { Primary = primary.ToString() }, cancellationToken: call)
+                    .ResponseAsync,
+            cancellationToken
+        );
+
+    /// <summary>The exports and the old data on an agent's host.</summary>
+    public Task<KeptDataList> ListKeptDataAsync(
+        AgentAddress agent,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.ListKeptDataAsync(new(), cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+
+    /// <summary>Lets an agent delete exports or old data after a time.</summary>
+    public Task<KeptDataList> AcknowledgeKeptDataAsync(
+        AgentAddress agent,
+        KeptDataAcknowledgment request,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.AcknowledgeKeptDataAsync(request, cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+
     /// <summary>Has an agent apply the fault of a drill, which the agent later undoes.</summary>
     public Task<DrillAnswer> DrillAsync(
         AgentAddress agent,

@@ -81,7 +81,7 @@ internal static class CommandGroups
                 "candidates",
             ]
         ),
-        ("Add, rebuild and restart", ["discover", "replica", "rebuild", "rebuilds", "rolling-restart"]),
+        ("Add, rebuild and restart", ["discover", "replica", "rebuild", "rebuilds", "exports", "rolling-restart"]),
         ("Sites and drills", ["place", "site", "drill", "schedule"]),
         ("Move replicas", [.. Moves, "can-replicate-from"]),
         (

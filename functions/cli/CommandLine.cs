@@ -141,6 +141,7 @@ internal static class CommandLine
             StorageCommand.Create(environment),
             CompletionCommand.Create(environment),
             ErrantCommand.Create(environment),
+            ExportsCommand.Create(environment),
             RejoinCommand.Create(environment),
             AcceptPrimaryCommand.Create(environment),
             CheckCommand.Create(environment),

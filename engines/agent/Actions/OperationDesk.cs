@@ -29,14 +29,9 @@ internal sealed class OperationDesk
         _store = store;
         _time = time;
         _state = store.LoadState();
-        List<string> failedStarts = [];
         foreach (var stored in store.LoadOperations())
         {
             var operation = Operation.Parser.ParseJson(stored.Operation);
-            if (operation is { Action: Protocol.Action.Start, Status: OperationStatus.OperationFailed })
-            {
-                failedStarts.Add(operation.OperationId);
-            }
             if (operation.Status != OperationStatus.OperationRunning)
             {
                 continue;
@@ -59,8 +54,7 @@ internal sealed class OperationDesk
             );
         }
 
-        // A manager retries a start indefinitely, and still needs the record of the build before it.
-        store.Trim(expendable: failedStarts);
+        Trim();
         Rehearse();
     }
 
@@ -105,6 +99,18 @@ internal sealed class OperationDesk
     public int Ended { get; private set; }
 
     private long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Forgets the oldest operations. A manager retries a start indefinitely, so failed starts go first.</summary>
+    public void Trim() =>
+        _store.Trim(
+            expendable: _store
+                .LoadOperations()
+                .Select(stored => Operation.Parser.ParseJson(stored.Operation))
+                .Where(operation =>
+                    operation is { Action: Protocol.Action.Start, Status: OperationStatus.OperationFailed }
+                )
+                .Select(operation => operation.OperationId)
+        );
 
     /// <summary>Takes a request, if it may be begun now.</summary>
     /// <returns>Whether the caller must do it now, or what became of it already.</returns>

@@ -72,10 +72,15 @@ internal class StateStore
     /// <param name="expendable">The IDs of the operations to forget first.</param>
     public void Trim(IEnumerable<string> expendable)
     {
+        var files = new DirectoryInfo(_operations).GetFiles("*.json");
+        if (files.Length <= MostOperations)
+        {
+            return;
+        }
+
         var names = expendable.Select(id => Path.GetFileName(PathOf(id))).ToHashSet(StringComparer.Ordinal);
         foreach (
-            var file in new DirectoryInfo(_operations)
-                .GetFiles("*.json")
+            var file in files
                 .OrderBy(file => names.Contains(file.Name))
                 .ThenByDescending(file => file.LastWriteTimeUtc)
                 .Skip(MostOperations)

@@ -22,11 +22,16 @@ internal sealed class SourceReport(
     private readonly Lock _lock = new();
     private Task<FollowedSource>? _query;
     private long _queriedAt;
+    private long _askedAt = time.GetTimestamp();
     private string _problem = "";
     private (FollowedSource Source, int Ended)? _connected;
 
+    /// <summary>The time since the last question, or since this agent started, because its predecessor may have answered.</summary>
+    public TimeSpan Silence => time.GetElapsedTime(Interlocked.Read(ref _askedAt));
+
     public async Task<string> ReadAsync(CancellationToken cancellationToken)
     {
+        Interlocked.Exchange(ref _askedAt, time.GetTimestamp());
         var source = await Join().WaitAsync(cancellationToken);
         return JsonSerializer.Serialize(source, RegistrationJson.Default.FollowedSource);
     }

@@ -52,7 +52,8 @@ internal static class AgentHost
             .AddSingleton<ClusterNames>()
             .AddSingleton<AccessGate>()
             .AddSingleton<HttpAnswers>()
-            .AddHostedService<LoginCheck>();
+            .AddHostedService<LoginCheck>()
+            .AddHostedService<DiskUpkeep>();
         AddEngine(builder.Services, options.Database);
         AddWatchdogs(builder.Services, options.Fencing);
         if (options.Restart.Enabled)

@@ -29,6 +29,7 @@ internal static class AgentLogic
             .AddSingleton<ActionRunner>()
             .AddSingleton<RebuildJournal>()
             .AddSingleton<RebuildActions>()
+            .AddSingleton<KeptData>()
             .AddSingleton<IdentityCheck>()
             .AddSingleton<ServerProof>()
             .AddSingleton<OwnCertificate>()
@@ -41,5 +42,6 @@ internal static class AgentLogic
             .AddHostedService(provider => provider.GetRequiredService<ServerProof>())
             .AddHostedService<FenceGuard>()
             .AddHostedService<LeaseGuard>()
-            .AddHostedService<Heartbeat>();
+            .AddSingleton<Heartbeat>()
+            .AddHostedService(provider => provider.GetRequiredService<Heartbeat>());
 }

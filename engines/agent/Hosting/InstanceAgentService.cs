@@ -2,10 +2,13 @@ using Grpc.Core;
 using Ham4Db.Agent.Access;
 using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Drills;
+using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Joining;
 using Ham4Db.Agent.MySql;
 using Ham4Db.Agent.Protocol;
+using Ham4Db.Agent.Rebuilding;
+using Ham4Db.Agent.Registration;
 
 namespace Ham4Db.Agent.Hosting;
 
@@ -19,6 +22,9 @@ internal sealed class InstanceAgentService(
     DrillFaults drills,
     IDatabase database,
     ServerProof proof,
+    SourceReport source,
+    Heartbeat heartbeat,
+    KeptData kept,
     BackupDonor? donor = null,
     HostSetup? setup = null
 ) : InstanceAgent.InstanceAgentBase
@@ -42,6 +48,27 @@ internal sealed class InstanceAgentService(
     {
         EnsureRightServer();
         return Task.FromResult(term.Keep(request));
+    }
+
+    public override async Task<LeaseSilence> ReadLeaseSilence(LeaseSilenceRequest request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        var managers = await heartbeat.AskSilenceAsync(request.Primary, context.CancellationToken);
+        var silence = managers.Append(source.Silence).Min();
+        return new() { SilentMs = (ulong)silence.TotalMilliseconds, Managers = (uint)managers.Length };
+    }
+
+    public override Task<KeptDataList> ListKeptData(KeptDataRequest request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        return Task.FromResult(kept.List());
+    }
+
+    public override Task<KeptDataList> AcknowledgeKeptData(KeptDataAcknowledgment request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        kept.Acknowledge(request);
+        return Task.FromResult(kept.List());
     }
 
     public override Task<Operation> Act(ActRequest request, ServerCallContext context)

@@ -140,4 +140,10 @@ internal static partial class Log
 
     [LoggerMessage(72, LogLevel.Error, "The watchdog {Device} may not fence this host in time: {Message}")]
     public static partial void WatchdogFailed(ILogger logger, string device, string message);
+
+    [LoggerMessage(95, LogLevel.Information, "{Folder} was acknowledged, and has now been deleted.")]
+    public static partial void KeptDataDeleted(ILogger logger, string folder);
+
+    [LoggerMessage(96, LogLevel.Warning, "Old files were not deleted: {Message}")]
+    public static partial void UpkeepFailed(ILogger logger, string message);
 }

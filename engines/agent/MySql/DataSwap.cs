@@ -7,19 +7,33 @@ namespace Ham4Db.Agent.MySql;
 /// <summary>Exchanges the files of a stopped server for a copy, and back. It only renames, and it resumes after an interruption.</summary>
 internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, RebuildJournal journal, string order)
 {
+    private const string OldPrefix = "ham4db-old-";
+    private const string OldLogsPrefix = OldPrefix + "logs-";
+
     private static readonly string[] OwnExtensions = [".cnf", ".pem", ".crt", ".key", ".enc", ".flag", ".err"];
 
     public string Copy => Path.Combine(options.MySql.WorkFolder, "ham4db-copy");
 
-    public string OldData => Path.Combine(options.MySql.WorkFolder, $"ham4db-old-{order}");
+    public string OldData => Path.Combine(options.MySql.WorkFolder, OldPrefix + order);
 
     public IEnumerable<string> OldFolders => Places.Select(place => place.Aside).Where(Directory.Exists);
 
     // Old binary logs would bring the lost GTIDs back, so they are set aside wherever they are.
     private IEnumerable<(string Folder, string Aside)> Places =>
         layout
-            .OuterLogFolders.Select(folder => (folder, Path.Combine(folder, $"ham4db-old-logs-{order}")))
+            .OuterLogFolders.Select(folder => (folder, Path.Combine(folder, OldLogsPrefix + order)))
             .Prepend((options.DataFolder, OldData));
+
+    /// <summary>The old data and logs of all rebuilds, each with its order.</summary>
+    public static IEnumerable<(string Path, string Suffix)> FindOldFolders(
+        DatabaseOptions options,
+        FileLayout layout
+    ) =>
+        layout
+            .OuterLogFolders.SelectMany(folder => Folders.Named(folder, OldLogsPrefix))
+            .Concat(Folders.Named(options.MySql.WorkFolder, OldPrefix))
+            .Where(old => !old.Path.EndsWith(".rejected", StringComparison.Ordinal))
+            .DistinctBy(old => old.Path, StringComparer.Ordinal);
 
     public void Install()
     {

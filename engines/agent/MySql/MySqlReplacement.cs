@@ -38,6 +38,8 @@ internal sealed class MySqlReplacement(
             Contents = { DataContents.Names(options.DataFolder).Except(options.KeepFiles).Take(MostContents) },
         };
 
+    public IEnumerable<(string Path, string Suffix)> FindOldData() => DataSwap.FindOldFolders(options, layout);
+
     public async Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
         layout.EnsureSupported();

@@ -10,6 +10,8 @@ internal sealed class OpenGaussReplacement(DatabaseOptions options, IDatabase da
 {
     public DataFacts Inspect() => new() { HoldsData = Directory.Exists(Path.Combine(options.DataFolder, "base")) };
 
+    public IEnumerable<(string Path, string Suffix)> FindOldData() => [];
+
     public Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
         Task.CompletedTask;
 

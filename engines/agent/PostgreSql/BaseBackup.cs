@@ -144,6 +144,13 @@ internal sealed class BaseBackup(DatabasePrograms programs, PostgreSqlServer ser
         }
     }
 
+    /// <summary>The directories that <see cref="KeepOldData"/> has renamed, each with its suffix.</summary>
+    public IEnumerable<(string Path, string Suffix)> FindKeptData() =>
+        FindLinks()
+            .Select(link => Path.Combine(link.Target, Old))
+            .Prepend(Data + Old)
+            .SelectMany(old => Folders.Named(Path.GetDirectoryName(old)!, Path.GetFileName(old) + "-"));
+
     private async Task SwapAsync(CancellationToken cancellationToken)
     {
         var staged = await File.ReadAllLinesAsync(StagedMark, cancellationToken);

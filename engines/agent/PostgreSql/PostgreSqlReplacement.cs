@@ -43,6 +43,8 @@ internal sealed class PostgreSqlReplacement(
         };
     }
 
+    public IEnumerable<(string Path, string Suffix)> FindOldData() => _backup.FindKeptData();
+
     public async Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
         _backup.FinishSwap();

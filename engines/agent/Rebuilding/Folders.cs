@@ -6,6 +6,14 @@ internal static class Folders
     public static string[] Entries(string folder) =>
         Directory.Exists(folder) ? Directory.GetFileSystemEntries(folder) : [];
 
+    /// <summary>The subdirectories whose names have a prefix, each with the rest of its name. Symbolic links are left out.</summary>
+    public static IEnumerable<(string Path, string Suffix)> Named(string folder, string prefix) =>
+        Entries(folder)
+            .Select(path => new DirectoryInfo(path))
+            .Where(entry => entry is { Exists: true, LinkTarget: null })
+            .Where(entry => entry.Name.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(entry => (entry.FullName, entry.Name[prefix.Length..]));
+
     public static void CreatePrivate(string folder) =>
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
 

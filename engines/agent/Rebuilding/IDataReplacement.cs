@@ -8,6 +8,9 @@ internal interface IDataReplacement
 {
     DataFacts Inspect();
 
+    /// <summary>The directories in which rebuilds have set data aside, each with the order of its rebuild.</summary>
+    IEnumerable<(string Path, string Suffix)> FindOldData();
+
     /// <summary>Copies the source without touching the server's own data.</summary>
     Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken);
 

@@ -20,7 +20,7 @@ internal sealed class RebuildActions(
 {
     private const string Copied = "copied";
     private const string Installing = "installing";
-    private const string Closed = "closed";
+    private const string Closed = RebuildJournal.Closed;
 
     public static bool Handles(ActRequest request) =>
         request.Action is Action.Copy or Action.Export or Action.Install or Action.Discard;

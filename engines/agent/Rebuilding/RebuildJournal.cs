@@ -7,6 +7,12 @@ namespace Ham4Db.Agent.Rebuilding;
 /// <summary>Records on disk how far each rebuild has come.</summary>
 internal sealed class RebuildJournal(AgentOptions options)
 {
+    /// <summary>The mark of a rebuild that has ended. It refuses the late requests of that rebuild.</summary>
+    public const string Closed = "closed";
+
+    // No request arrives this many rebuilds late.
+    private const int MostOrders = 20;
+
     private readonly string _folder = Path.Combine(options.StateFolder, "rebuilds");
 
     /// <summary>The order that owns the copy. There is room for only one copy.</summary>
@@ -20,6 +26,25 @@ internal sealed class RebuildJournal(AgentOptions options)
     private string OwnerFile => Path.Combine(_folder, "owner");
 
     public bool Has(string order, string mark) => File.Exists(PathOf(order, mark));
+
+    /// <summary>Whether the rebuild owns the copy and has not ended.</summary>
+    public bool IsOpen(string order) => Owner == order && !Has(order, Closed);
+
+    /// <summary>Forgets all but the latest rebuilds.</summary>
+    public void Trim()
+    {
+        var old = Folders
+            .Entries(_folder)
+            .Where(Path.HasExtension)
+            .GroupBy(Path.GetFileNameWithoutExtension, StringComparer.Ordinal)
+            .Where(marks => marks.Key != Owner)
+            .OrderByDescending(marks => marks.Max(File.GetLastWriteTimeUtc))
+            .Skip(MostOrders);
+        foreach (var mark in old.SelectMany(marks => marks))
+        {
+            File.Delete(mark);
+        }
+    }
 
     public void Mark(string order, string mark) => Write(PathOf(order, mark), "");
 

@@ -29,6 +29,14 @@ internal sealed class Heartbeat(
     private const int MaxLoggedLength = 600;
 
     private readonly ConcurrentDictionary<Uri, string> _warnings = new();
+    private volatile HttpClient? _client;
+
+    /// <summary>Asks every manager for how long a primary's agent has not requested its write lease.</summary>
+    /// <returns>One time for each manager; zero for a manager that does not say.</returns>
+    public Task<TimeSpan[]> AskSilenceAsync(string primary, CancellationToken cancellationToken) =>
+        Task.WhenAll(
+            options.Server.Addresses.Distinct().Select(server => AskSilenceAsync(server, primary, cancellationToken))
+        );
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -39,11 +47,41 @@ internal sealed class Heartbeat(
         // Not before the ports are known.
         await Task.Yield();
         using var client = NewClient();
+        _client = client;
         await (
             options.HostFolder.Length > 0
                 ? FollowManagersAsync(client, stoppingToken)
                 : Task.WhenAll(options.Server.Addresses.Select(server => TellAsync(client, server, stoppingToken)))
         );
+    }
+
+    private async Task<TimeSpan> AskSilenceAsync(Uri server, string primary, CancellationToken cancellationToken)
+    {
+        if (_client is not { } client || !options.Server.Heartbeat)
+        {
+            return TimeSpan.Zero;
+        }
+
+        try
+        {
+            using var response = await SendAsync(
+                client,
+                server,
+                Body(lease.State) with
+                {
+                    SilenceOf = primary,
+                },
+                cancellationToken
+            );
+            var answer = await ReadAsync(response, cancellationToken);
+            return answer?.SilentMilliseconds is > 0 and var silence
+                ? TimeSpan.FromMilliseconds(Math.Min(silence, int.MaxValue))
+                : TimeSpan.Zero;
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or ObjectDisposedException)
+        {
+            return TimeSpan.Zero;
+        }
     }
 
     // The managers of a joined host come and go while it runs.
@@ -104,7 +142,7 @@ internal sealed class Heartbeat(
     {
         var root = server.AbsoluteUri.TrimEnd('/');
         var refused = options.Server.Heartbeat
-            ? await TryAsync(() => PostAsync(client, server, root, cancellationToken))
+            ? await TryAsync(() => PostAsync(client, server, cancellationToken))
             : null;
         if (!options.Server.OriginalHeartbeat)
         {
@@ -128,20 +166,27 @@ internal sealed class Heartbeat(
         }
     }
 
+    private static Task<HttpResponseMessage> SendAsync(
+        HttpClient client,
+        Uri server,
+        RegistrationBody body,
+        CancellationToken cancellationToken
+    ) =>
+        client.PostAsJsonAsync(
+            $"{server.AbsoluteUri.TrimEnd('/')}/api/v2/agents",
+            body,
+            RegistrationJson.Default.RegistrationBody,
+            cancellationToken
+        );
+
     private async Task<HttpResponseMessage> PostAsync(
         HttpClient client,
         Uri server,
-        string root,
         CancellationToken cancellationToken
     )
     {
         var askedAt = time.GetTimestamp();
-        var response = await client.PostAsJsonAsync(
-            $"{root}/api/v2/agents",
-            Body(lease.State),
-            RegistrationJson.Default.RegistrationBody,
-            cancellationToken
-        );
+        var response = await SendAsync(client, server, Body(lease.State), cancellationToken);
         var answer = await ReadAsync(response, cancellationToken);
         if (!response.IsSuccessStatusCode)
         {

@@ -19,7 +19,8 @@ internal sealed record RegistrationBody(
     LeaseBody? Lease,
     bool NeedsServer,
     string? IdentityProblem,
-    DateTimeOffset? CertificateExpiresAt
+    DateTimeOffset? CertificateExpiresAt,
+    string? SilenceOf = null
 );
 
 /// <summary>The request for the write lease.</summary>
@@ -31,4 +32,10 @@ internal sealed record LeaseBody(
 );
 
 /// <summary>A manager's answer. A refusal has only a detail.</summary>
-internal sealed record RegistrationAnswer(LeaseTerms? Lease, string? Warning, string? Detail, NamedServer? Server);
+internal sealed record RegistrationAnswer(
+    LeaseTerms? Lease,
+    string? Warning,
+    string? Detail,
+    NamedServer? Server,
+    double? SilentMilliseconds = null
+);

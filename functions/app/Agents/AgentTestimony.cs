@@ -10,6 +10,7 @@ namespace Ham4Db.Functions.Agents;
 public sealed class AgentTestimony(
     AgentDirectory agents,
     AgentClient client,
+    LeaseRequests requests,
     FleetStore store,
     Ham4DbOptions options,
     TimeProvider time
@@ -17,6 +18,7 @@ public sealed class AgentTestimony(
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(3);
 
     // How late a heartbeat can be on a busy host.
     private static readonly TimeSpan HeartbeatDelay = TimeSpan.FromSeconds(3);
@@ -82,5 +84,61 @@ public sealed class AgentTestimony(
         var witnesses = WitnessesOf(key);
         return canWithhold
             && witnesses.Intersect(stopped.Select(replica => replica.ToString())).Count() * 2 > witnesses.Length;
+    }
+
+    /// <summary>For how long a primary's write lease has provably not been renewed; zero without such a proof.</summary>
+    /// <remarks>
+    /// A renewal needs a manager or half of the witnesses. Each witness's agent answers for itself and for all managers,
+    /// so the answers of more than half rule out both.
+    /// </remarks>
+    /// <param name="key">The primary.</param>
+    /// <param name="stopped">The replicas whose receivers have stopped, so that they cannot renew it after their answer.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public async Task<TimeSpan> FindLeaseSilenceAsync(
+        InstanceKey key,
+        IEnumerable<InstanceKey> stopped,
+        CancellationToken cancellationToken
+    )
+    {
+        // Managers with separate stores do not know of each other, so nothing shows that all of them were asked.
+        if (ReportOf(key) is not { } report || (report.Managers > 1 && !options.SharesStorage()))
+        {
+            return TimeSpan.Zero;
+        }
+
+        var witnesses = WitnessesOf(key);
+        var answers = await Task.WhenAll(
+            stopped
+                .Where(replica => witnesses.Contains(replica.ToString()))
+                .Select(replica => AskSilenceAsync(replica, key, report.Managers, cancellationToken))
+        );
+        var ofMajority = answers.OrderDescending().ElementAtOrDefault(witnesses.Length / 2);
+        var own = requests.SilenceOf(key.ToString());
+        return own < ofMajority ? own : ofMajority;
+    }
+
+    private async Task<TimeSpan> AskSilenceAsync(
+        InstanceKey witness,
+        InstanceKey primary,
+        int managers,
+        CancellationToken cancellationToken
+    )
+    {
+        if (agents.Find(witness) is not { } agent)
+        {
+            return TimeSpan.Zero;
+        }
+
+        try
+        {
+            var answer = await client.ReadLeaseSilenceAsync(agent, primary, SilenceTimeout, cancellationToken);
+            var coversAll = answer.Managers > 0 && answer.Managers >= managers;
+            return coversAll ? TimeSpan.FromMilliseconds(Math.Min(answer.SilentMs, int.MaxValue)) : TimeSpan.Zero;
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            // An agent of an earlier release does not know the call.
+            return TimeSpan.Zero;
+        }
     }
 }

@@ -160,6 +160,7 @@ public static class ApiRegistration
             .AddEndpoints<RouterEndpoints>()
             .AddEndpoints<DesiredStateEndpoints>()
             .AddEndpoints<RebuildEndpoints>()
+            .AddEndpoints<ExportEndpoints>()
             .AddEndpoints<JoinEndpoints>()
             .AddEndpoints<HostEndpoints>()
             .AddEndpoints<SetupEndpoints>()

@@ -26,6 +26,7 @@ public sealed class RebuildTests
         );
         await AssertExportedAsync(lab);
         Assert.Empty(lab.Leftovers(0));
+        await AssertKeptUntilAcknowledgedAsync(lab);
     }
 
     [Theory, InlineData("mariadb"), InlineData("mysql"), InlineData("postgresql")]
@@ -193,6 +194,25 @@ public sealed class RebuildTests
             return command.IsCompleted;
         });
         return await command;
+    }
+
+    private static async Task AssertKeptUntilAcknowledgedAsync(RebuildLab lab)
+    {
+        var cluster = lab.Address(lab.Primary);
+        var export = Directory.GetDirectories(Path.Combine(lab.Folder(0), "agent", "exports"))[0];
+        var uid = Path.GetFileName(export);
+        var listed = await lab.Manager.RunAsync("exports", cluster);
+        Assert.Contains($"{export}\n  Kept until you acknowledge it", listed, StringComparison.Ordinal);
+
+        await lab.AssertFailsAsync("No export has the ID", "exports", cluster, "--ack", "0000-none");
+        await lab.AssertFailsAsync("between 0 and", "exports", cluster, "--ack", uid, "--keep-days", "9999");
+        var acknowledged = await lab.Manager.RunAsync("exports", cluster, "--ack", uid[..8]);
+
+        Assert.Contains(
+            $"{export}\n  Acknowledged; the agent deletes it after",
+            acknowledged,
+            StringComparison.Ordinal
+        );
     }
 
     private static async Task AssertExportedAsync(RebuildLab lab)

@@ -18,6 +18,8 @@ internal sealed class SimReplacement(SimDatabase database, DataCopy copy) : IDat
 {
     public DataFacts Inspect() => new() { HoldsData = true, Bytes = 1 << 20 };
 
+    public IEnumerable<(string Path, string Suffix)> FindOldData() => [];
+
     public async Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
         // gs_ctl build copies and installs in one step.

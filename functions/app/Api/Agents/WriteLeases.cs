@@ -18,6 +18,7 @@ namespace Ham4Db.Functions.Api.Agents;
 internal sealed class WriteLeases(
     AgentDirectory agents,
     WitnessRelay relay,
+    LeaseRequests requests,
     FleetReader reader,
     FleetStore store,
     ManagerHeartbeats managers,
@@ -64,6 +65,11 @@ internal sealed class WriteLeases(
         }
     }
 
+    /// <summary>For how long a primary's agent has not asked this manager for the lease.</summary>
+    /// <returns>Null if the asking agent cannot add up the answers, because it does not reach each manager separately.</returns>
+    public TimeSpan? FindSilence(AgentReport asker, string primary) =>
+        !options.SharesStorage() || AsksEveryManager(asker) ? requests.SilenceOf(primary) : null;
+
     private async Task<LeaseTerms> DecideAsync(
         string clusterId,
         InstanceKey address,
@@ -83,6 +89,7 @@ internal sealed class WriteLeases(
         }
 
         // The read model may lag, and no grant may follow the start of a failover.
+        requests.Note(primary.Key);
         var state = await store.States.GetAsync(clusterId, cancellationToken);
         var recovery = state.ActiveRecovery?.Failed == primary.Key ? state.ActiveRecovery : null;
         var isResuming = await IsResumingAsync(recovery, cancellationToken);
@@ -154,7 +161,7 @@ internal sealed class WriteLeases(
                 var isLive = AgentFreshness.StateOf(agent, time.GetUtcNow()) == AgentState.Live;
                 var address = AgentId.Of(agent.Report.Address, agent.Report.AgentPort + 1);
                 var name = replica.Key.ToString();
-                var confirmed = late.Contains(name) ? relay.Confirm(replica) : null;
+                var confirmed = late.Contains(name) ? relay.Confirm(replica, primary.Key) : null;
                 yield return new(
                     name,
                     address,

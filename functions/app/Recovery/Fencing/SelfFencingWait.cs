@@ -6,12 +6,14 @@ using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.State.Agents;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Recovery.Fencing;
 
 /// <summary>
 /// Waits until the agent of an unreachable primary has fenced it. The wait begins after the replicas' receivers have
-/// stopped, because until then the replicas may renew the primary's write lease.
+/// stopped, because until then the replicas may renew the primary's write lease. It is shortened by the time for which
+/// the lease has provably not been renewed, so a lost host's lease expires during the tolerance.
 /// </summary>
 public sealed class SelfFencingWait(
     AgentDirectory agents,
@@ -85,7 +87,7 @@ public sealed class SelfFencingWait(
                 input.Ticket,
                 Step,
                 key,
-                $"{key} could be neither reached nor made read-only: wait {Math.Ceiling(wait.TotalSeconds)} s, in which its agent stops it.",
+                $"{key} could be neither reached nor made read-only: wait up to {Math.Ceiling(wait.TotalSeconds)} s, in which its agent stops it.",
                 async () =>
                 {
                     hasReturned = await HoldAsync(input, wait, cancellationToken);
@@ -190,19 +192,51 @@ public sealed class SelfFencingWait(
     {
         var key = input.Request.Primary;
         var end = time.GetSteadyNow() + Notice + wait;
+        var expiry = WaitForExpiryAsync(input, Notice + wait, cancellationToken);
         var hasReturned = false;
-        while (!hasReturned && end - time.GetSteadyNow() is { Ticks: > 0 } left)
+        while (!hasReturned && !expiry.IsCompleted && end - time.GetSteadyNow() is { Ticks: > 0 } left)
         {
             // The hold is rewritten because it would end too early if the wall clock were set forward.
             await store.Agents.SaveHoldAsync(new AgentHold(key, time.GetUtcNow() + left + Spare), cancellationToken);
             var pause = Task.Delay(Poll, time, cancellationToken);
-            var answer = await engines.For(key).PingAsync(key, Poll, cancellationToken);
-            hasReturned = answer.IsAlive && !input.Request.ReplacesLiving;
-            await pause;
+            var ping = engines.For(key).PingAsync(key, Poll, cancellationToken);
+            await Task.WhenAny(Task.WhenAll(ping, pause), expiry);
+            hasReturned =
+                ping is { IsCompletedSuccessfully: true, Result.IsAlive: true } && !input.Request.ReplacesLiving;
         }
 
         await store.Agents.RemoveHoldAsync(key, cancellationToken);
+        if (expiry.IsCompleted)
+        {
+            // An error is no proof of the expiry.
+            await expiry;
+        }
+
         return hasReturned;
+    }
+
+    /// <summary>Ends when the lease has provably expired. Without a proof, that is after the end of the whole wait.</summary>
+    private async Task WaitForExpiryAsync(RecoveryStepInput input, TimeSpan term, CancellationToken cancellationToken)
+    {
+        var silence = TimeSpan.Zero;
+        try
+        {
+            // An operator's own minimum wait is kept.
+            if (options.PromoteUnreachedAfterSeconds == 0)
+            {
+                var stopped = await FindStoppedAsync(input, cancellationToken);
+                silence = await testimony.FindLeaseSilenceAsync(input.Request.Primary, stopped, cancellationToken);
+            }
+        }
+        catch (StoreUnavailableException)
+        {
+            // The whole wait needs no proof.
+        }
+
+        if (silence < term)
+        {
+            await Task.Delay(term - silence, time, cancellationToken);
+        }
     }
 
     private async Task<IEnumerable<InstanceKey>> FindStoppedAsync(

@@ -87,6 +87,7 @@ internal sealed record AgentView(
 /// <param name="NeedsServer">The agent has yet to prove its server, and asks for a description of the one at its address.</param>
 /// <param name="IdentityProblem">Why the agent's server is not the one at its address. Such a heartbeat registers nothing.</param>
 /// <param name="CertificateExpiresAt">When the agent's certificate expires, if its renewal is overdue.</param>
+/// <param name="SilenceOf">Asks for how long the agent of this primary has not requested its write lease.</param>
 internal sealed record AgentBody(
     string? Engine,
     string? Address,
@@ -102,7 +103,8 @@ internal sealed record AgentBody(
     LeaseBody? Lease = null,
     bool? NeedsServer = null,
     string? IdentityProblem = null,
-    DateTimeOffset? CertificateExpiresAt = null
+    DateTimeOffset? CertificateExpiresAt = null,
+    string? SilenceOf = null
 );
 
 /// <summary>An agent's request for its server's write lease.</summary>
@@ -122,4 +124,11 @@ internal sealed record LeaseBody(
 /// <param name="Warning">What puts its cluster in danger, in words; null for nothing.</param>
 /// <param name="Lease">The terms of the write lease; null unless it was requested.</param>
 /// <param name="Server">The server at the agent's address; null unless it was requested and has just responded.</param>
-internal sealed record HeartbeatView(string Id, string? Warning, LeaseTerms? Lease, NamedServer? Server);
+/// <param name="SilentMilliseconds">The answer to <c>silenceOf</c>; null if it was not asked, or this manager cannot tell.</param>
+internal sealed record HeartbeatView(
+    string Id,
+    string? Warning,
+    LeaseTerms? Lease,
+    NamedServer? Server,
+    double? SilentMilliseconds = null
+);

@@ -121,7 +121,15 @@ internal sealed class AgentEndpoints(
                     cancellationToken
                 )
                 : null;
-        return TypedResults.Json(answer with { Server = server }, V2Json.Options);
+        var silence = body.SilenceOf is { } primary ? leases.FindSilence(report, primary) : null;
+        return TypedResults.Json(
+            answer with
+            {
+                Server = server,
+                SilentMilliseconds = silence?.TotalMilliseconds,
+            },
+            V2Json.Options
+        );
     }
 
     private HeartbeatView Disown(AgentReport report, string problem)

@@ -1,0 +1,72 @@
+using System.Globalization;
+using Ham4Db.Simulator.Commands;
+using Ham4Db.Simulator.Scenarios;
+using Xunit;
+
+namespace Ham4Db.Simulator.Tests;
+
+/// <summary>A failover waits for the old primary's write lease only as long as it may still be valid.</summary>
+public sealed class LeaseExpiryTests(SharedPlayer shared) : IClassFixture<SharedPlayer>
+{
+    private const int ToleranceSeconds = 10;
+    private const int LongerThanFailover = 30_000;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void The_lease_of_a_primary_that_is_cut_off_expires_during_the_tolerance(int managers)
+    {
+        var transcript = Play(managers, Strike(FaultKind.IsolateServer, FaultTarget.Primary));
+
+        Assert.InRange(SecondsToPromotion(transcript), ToleranceSeconds, ToleranceSeconds + 1.5);
+    }
+
+    [Fact]
+    public void The_agent_of_a_hung_primary_keeps_renewing_so_the_failover_waits()
+    {
+        var transcript = Play(managers: 1, Strike(FaultKind.HangServer, FaultTarget.Primary));
+
+        Assert.InRange(SecondsToPromotion(transcript), ToleranceSeconds + 6, ToleranceSeconds + 10);
+    }
+
+    [Fact]
+    public void A_manager_that_does_not_answer_may_have_renewed_so_the_failover_waits()
+    {
+        var transcript = Play(
+            managers: 3,
+            Strike(FaultKind.KillManager, FaultTarget.Primary) with
+            {
+                LastsMilliseconds = 2 * LongerThanFailover,
+            },
+            Strike(FaultKind.IsolateServer, FaultTarget.Primary) with
+            {
+                After = 8000,
+            }
+        );
+
+        Assert.InRange(SecondsToPromotion(transcript), ToleranceSeconds + 6, ToleranceSeconds + 10);
+    }
+
+    private static Fault Strike(FaultKind kind, FaultTarget target) =>
+        new(kind, target, FaultTrigger.Milliseconds, After: 1000, LongerThanFailover);
+
+    private static double SecondsToPromotion(IReadOnlyList<string> transcript)
+    {
+        var fault = transcript.Last(line => line.Contains("  FAULT ", StringComparison.Ordinal));
+        var promotion = transcript.Last(line => line.Contains(" ACCEPTS WRITES", StringComparison.Ordinal));
+        return TimeOf(promotion) - TimeOf(fault);
+    }
+
+    private static double TimeOf(string line) => double.Parse(line.Trim().Split(' ')[0], CultureInfo.InvariantCulture);
+
+    private IReadOnlyList<string> Play(int managers, params Fault[] faults)
+    {
+        var kept = Scenario.Read(Sources.PathOf("kept/successor-hangs-behind-partition.json"));
+        var setup = kept.Setup with { SourceOf = [-1, 0, 0], Managers = managers, ToleranceSeconds = ToleranceSeconds };
+
+        var result = shared.Player.Play(kept with { Setup = setup, Faults = faults }, Detail.Events);
+
+        Assert.True(result.Violations.Count == 0, string.Join('\n', result.Transcript));
+        return result.Transcript;
+    }
+}
