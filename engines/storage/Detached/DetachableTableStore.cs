@@ -129,8 +129,15 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     }
 
     /// <inheritdoc/>
-    public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) =>
-        ChangeAsync(table, writes, store => store.WriteBatchAsync(table, writes, ct), ct);
+    public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct)
+    {
+        StoreRules.CheckTable(table);
+
+        // An empty batch reaches no server, so it must not count as an answer of the shared store.
+        return writes.Count == 0
+            ? Task.CompletedTask
+            : ChangeAsync(table, writes, store => store.WriteBatchAsync(table, writes, ct), ct);
+    }
 
     /// <inheritdoc/>
     public async ValueTask<long> GetPositionAsync(CancellationToken ct) =>

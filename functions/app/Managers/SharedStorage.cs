@@ -1,5 +1,6 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
 
@@ -97,6 +98,8 @@ public static class SharedStorage
             merged = merged with { Term = promoted };
         }
 
+        merged = KeepWinningDemotions(merged, Read(row.Before), [Read(row.Ours), Read(row.Theirs)]);
+
         // A place that only saw the other's promotion could not judge the loss, so its demotion allows no rebuild.
         var judged = Read(row.Ours).Demoted.Concat(Read(row.Theirs).Demoted).Where(d => d.WasProtected).ToList();
         merged = merged with { Demoted = [.. merged.Demoted.Select(d => PreferJudged(d, judged))] };
@@ -132,6 +135,22 @@ public static class SharedStorage
             ],
             Epoch = merged.ActiveRecovery?.Epoch ?? merged.ActiveOperation?.Epoch ?? merged.Epoch,
         };
+
+    // A rival recovery that lost the race ends in doubt, and a demotion of that recovery would never rejoin.
+    private static ClusterState KeepWinningDemotions(ClusterState merged, ClusterState before, ClusterState[] places)
+    {
+        var won = places
+            .Where(place => place.LastRecovery is { Status: RecoveryStatus.Succeeded })
+            .Where(place => place.LastRecovery!.Uid != before.LastRecovery?.Uid && place.Term?.Key == merged.Term?.Key)
+            .SelectMany(place => place.Demoted.Where(demoted => demoted.RecoveryUid == place.LastRecovery!.Uid))
+            .ToList();
+        return merged with { Demoted = [.. merged.Demoted.Select(PreferWinning)] };
+
+        DemotedInstance PreferWinning(DemotedInstance demoted) =>
+            won.Exists(other => other.RecoveryUid == demoted.RecoveryUid)
+                ? demoted
+                : won.Find(other => other.Key == demoted.Key) ?? demoted;
+    }
 
     private static DemotedInstance PreferJudged(DemotedInstance demoted, List<DemotedInstance> judged) =>
         demoted.WasProtected

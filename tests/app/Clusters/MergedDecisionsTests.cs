@@ -2,6 +2,7 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Tests.Clusters;
@@ -75,6 +76,28 @@ public sealed class MergedDecisionsTests
         var merged = SharedStorage.KeepPromotion(new(Before: null, promoted, watched, Merged: watched));
 
         Assert.Equal(uid, Assert.Single(merged.Demoted).RecoveryUid);
+    }
+
+    [Fact]
+    public void The_demotion_of_a_completed_failover_replaces_that_of_its_unfinished_rival()
+    {
+        var rival = Demoting("rival", "db-2", Then, wasProtected: true);
+        var winner = FleetJson.Read<ClusterState>(Demoting("winner", "db-2", Then.AddSeconds(8), wasProtected: true));
+        var recovery = FleetJson.Read<ClusterState>(Running("winner", RecoveryKind.DeadPrimary, 6)).ActiveRecovery!;
+        var completed = FleetJson.Write(
+            winner with
+            {
+                Term = new(new(DatabaseEngine.MySql, "db-2", 3306), Then.AddSeconds(9)) { Epoch = 6 },
+                LastRecovery = recovery with { Status = RecoveryStatus.Succeeded },
+            }
+        );
+
+        foreach (var (ours, theirs) in new[] { (completed, rival), (rival, completed) })
+        {
+            var merged = SharedStorage.KeepPromotion(new(Before: null, ours, theirs, Merged: rival));
+
+            Assert.Equal("winner", Assert.Single(merged.Demoted).RecoveryUid);
+        }
     }
 
     private static string Demoting(string uid, string successor, DateTimeOffset at, bool wasProtected)

@@ -119,6 +119,22 @@ public sealed class DetachedTests : IAsyncLifetime
         await UntilAsync("the copy is used again", () => IsCopiedAsync(link, store, "a"));
     }
 
+    [Fact]
+    public async Task Empty_batches_do_not_hide_that_the_store_is_down()
+    {
+        await WriteAsync(_shared, "decisions", "a", """{"epoch":1}""");
+        var link = new InterruptedStore(_shared);
+        await using var store = Open(link, "copy");
+
+        await UntilAsync("the copy is used", async () =>
+        {
+            await store.WriteBatchAsync("decisions", [], Token);
+            return await IsCopiedAsync(link, store, "a");
+        });
+
+        Assert.NotNull(store.Detached);
+    }
+
     private DetachableTableStore Open(InterruptedStore link, string copy) =>
         new(
             () => link.IsDown ? throw new StoreUnavailableException("The store is down.") : link,

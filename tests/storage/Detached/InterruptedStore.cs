@@ -33,8 +33,9 @@ internal sealed class InterruptedStore(SqliteTableStore store) : ITableStore, IC
     public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct) =>
         Reached().WriteAsync(table, write, ct);
 
+    // Like the SQL store, it sends nothing for an empty batch.
     public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) =>
-        Reached().WriteBatchAsync(table, writes, ct);
+        writes.Count == 0 ? Task.CompletedTask : Reached().WriteBatchAsync(table, writes, ct);
 
     public ValueTask<long> GetPositionAsync(CancellationToken ct)
     {

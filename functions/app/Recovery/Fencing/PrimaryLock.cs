@@ -30,16 +30,19 @@ public sealed class PrimaryLock(
     /// <param name="doubtful">Instances that may not answer: they are not waited for, and count if they do.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <param name="quorum">The recovery's <see cref="RecoveryRequest.LockQuorum"/>.</param>
+    /// <param name="isFirstStep">The step gives way to a rival's later one. Only managers without the shared store have rivals.</param>
     public PrimaryClaim Begin(
         EpochTicket ticket,
         IEnumerable<InstanceKey> doubtful,
         CancellationToken cancellationToken,
-        int quorum = 0
+        int quorum = 0,
+        bool isFirstStep = false
     ) =>
         new(
             ticket,
             new LockQuorum(quorum, store),
             ListLocksAsync(ticket, doubtful.ToHashSet(), cancellationToken),
+            givesWay: isFirstStep && store.DetachedSince is not null,
             engines,
             superseded,
             background,
