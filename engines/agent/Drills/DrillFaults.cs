@@ -113,11 +113,16 @@ internal sealed class DrillFaults(
     {
         var started = time.GetTimestamp();
         var isUndone = false;
+        var wasDisputed = false;
         while (!isUndone)
         {
             var ended = desk.Ended;
             await Task.Delay(Pause, time, stopping);
-            var isDue = time.GetElapsedTime(started).TotalMilliseconds >= drill.DurationMilliseconds;
+
+            // Managers that withheld the lease and grant it again have given up their failover.
+            var isGivenUp = wasDisputed && lease.IsUndisputed;
+            wasDisputed |= !lease.IsUndisputed;
+            var isDue = isGivenUp || time.GetElapsedTime(started).TotalMilliseconds >= drill.DurationMilliseconds;
             var isIdle = desk.RunningId.Length == 0 && desk.Ended == ended;
             isUndone = await TryUndoAsync(drill, isDue && isIdle, stopping);
         }

@@ -160,8 +160,11 @@ public sealed class SelfFencingWait(
             return false;
         }
 
-        var end = time.GetSteadyNow() + Notice + TimeSpan.FromSeconds(report.SelfFencingSeconds);
-        while (time.GetSteadyNow() < end)
+        // Within two renewals, an agent that can be reached has resumed its server or reported that it is suspended.
+        var term = TimeSpan.FromSeconds(report.SelfFencingSeconds);
+        var reportedBy = time.GetSteadyNow() + Notice + (term * 2 / 5);
+        var end = time.GetSteadyNow() + Notice + term;
+        while (time.GetSteadyNow() < (testimony.ReportOf(key) is { IsSuspended: true } ? end : reportedBy))
         {
             var pause = Task.Delay(Poll, time, cancellationToken);
             var answer = await engines.For(key).PingAsync(key, Poll, cancellationToken);
