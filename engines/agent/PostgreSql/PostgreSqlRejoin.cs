@@ -187,10 +187,10 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         progress.FolderIsHalfBuilt();
         _kept.MakeWritable();
         var problem = needsBackup
-            ? ""
+            ? null
             : await _rewind.RunAsync(source, facts, restoreCommand.Length > 0, progress, cancellationToken);
         _kept.Restore();
-        if (problem.Length > 0)
+        if (problem is not null)
         {
             if (mode == BuildMode.BuildIncremental)
             {
@@ -198,7 +198,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             }
             progress.Warn($"Taking a base backup. {problem}");
         }
-        if (needsBackup || problem.Length > 0)
+        if (needsBackup || problem is not null)
         {
             await _backup.TakeAsync(StandbySettings.WithoutSecrets(connection), facts, progress, cancellationToken);
             _kept.Restore();

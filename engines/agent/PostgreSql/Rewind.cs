@@ -17,8 +17,8 @@ internal sealed class Rewind(
 
     private string Label => Path.Combine(Folder, "backup_label");
 
-    /// <returns>Why the server needs a base backup; empty if it was rewound.</returns>
-    public async Task<string> RunAsync(
+    /// <returns>Why the server needs a base backup; null if it was rewound.</returns>
+    public async Task<string?> RunAsync(
         RejoinSource source,
         SourceFacts? facts,
         bool hasArchive,
@@ -37,7 +37,7 @@ internal sealed class Rewind(
             progress,
             cancellationToken
         );
-        if (problem.Length > 0)
+        if (problem is not null)
         {
             return problem;
         }
@@ -81,7 +81,7 @@ internal sealed class Rewind(
             }
 
             var needed = FindMissingStart() ?? fork;
-            return hasArchive ? "" : await CheckWalAsync(source, needed, progress, cancellationToken);
+            return hasArchive ? null : await CheckWalAsync(source, needed, progress, cancellationToken);
         }
         finally
         {
@@ -93,7 +93,7 @@ internal sealed class Rewind(
         }
     }
 
-    private static async Task<string> CheckWalAsync(
+    private static async Task<string?> CheckWalAsync(
         RejoinSource source,
         ulong? needed,
         IActionProgress progress,
@@ -103,7 +103,7 @@ internal sealed class Rewind(
         var facts = await source.ReadAsync(progress.Warn, cancellationToken);
         return needed is { } position && facts?.HasRemoved(position) == true
             ? $"The server cannot catch up after pg_rewind: the source has removed the WAL at {WalPosition.Text(position)}."
-            : "";
+            : null;
     }
 
     // pg_rewind would do this itself, but its checkpoints would recycle the WAL that it reads afterward.

@@ -18,8 +18,8 @@ internal sealed class SourceCheckpoint(DatabasePrograms programs, TimeProvider t
     /// <param name="ask">Arguments of psql for a statement at the source.</param>
     /// <param name="progress">Is told why it takes long.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>Why there is none of its present timeline, as a sentence; empty when there is.</returns>
-    public async Task<string> MakeAsync(
+    /// <returns>Why the source has no checkpoint on its current timeline; null if it has one.</returns>
+    public async Task<string?> MakeAsync(
         Func<string, string[]> ask,
         IActionProgress progress,
         CancellationToken cancellationToken
@@ -28,7 +28,7 @@ internal sealed class SourceCheckpoint(DatabasePrograms programs, TimeProvider t
         var asked = await programs.BuildAsync("psql", ask("CHECKPOINT"), progress, cancellationToken);
         if (asked.Succeeded)
         {
-            return "";
+            return null;
         }
         var start = time.GetTimestamp();
         while (true)
@@ -40,7 +40,7 @@ internal sealed class SourceCheckpoint(DatabasePrograms programs, TimeProvider t
             }
             if (seen.Output.Trim() == "t")
             {
-                return "";
+                return null;
             }
             if (time.GetElapsedTime(start) > Patience)
             {

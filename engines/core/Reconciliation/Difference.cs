@@ -9,6 +9,9 @@ namespace Ham4Db.Core.Reconciliation;
 /// <param name="Obstacle">Why it is not safe to repair now, as a sentence; empty if it is.</param>
 public sealed record Difference(InstanceKey Instance, DifferenceKind Kind, string Description, string Obstacle = "")
 {
+    /// <summary>Whether nothing stands in the way of its repair.</summary>
+    public bool IsSafe() => Obstacle.Length == 0;
+
     /// <summary>Whether its repair completes a change of the primary, which does not depend on automatic recovery.</summary>
     public bool IsRejoin() => Kind is DifferenceKind.LeftBehind or DifferenceKind.FormerPrimary;
 

@@ -65,7 +65,7 @@ public static class Differences
 
         // A repair of the durability writes the whole list too.
         var isListRewritten = differences.Exists(difference =>
-            difference.Instance == primary.Key && difference.Obstacle.Length == 0
+            difference.Instance == primary.Key && difference.IsSafe()
         );
         if (!isListRewritten && PlacementDifferences.OfPrimary(topology, primary) is { } names)
         {

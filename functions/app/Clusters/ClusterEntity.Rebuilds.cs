@@ -26,7 +26,7 @@ public sealed partial class ClusterEntity
         });
         if (isStored && rebuild.Phase == RebuildPhase.Ended)
         {
-            var outcome = rebuild.Error.Length == 0 ? "succeeded." : $"failed: {rebuild.Error}";
+            var outcome = rebuild.HasFailed() ? $"failed: {rebuild.Error}" : "succeeded.";
             var message = string.Join(' ', rebuild.Notes.Prepend($"{rebuild.Request.Mode} {rebuild.Uid} {outcome}"));
             await store.Audit.AddAsync(
                 new AuditRecord(Now, "rebuild-ended", Key.ClusterId, rebuild.Request.Instance, rebuild.Actor, message),

@@ -208,13 +208,13 @@ public sealed partial class ClusterEntity(
         await DecideAsync(async state =>
         {
             var demoted = state.Demoted.FirstOrDefault(d => d.Key == report.Key);
-            if (demoted is not null && report.Problem.Length == 0)
+            if (demoted is not null && report.HasRejoined())
             {
                 await store.Steps.EndInterruptedAsync(demoted.RecoveryUid, Now, CancellationToken.None);
             }
 
             // Whatever a rejoin finds out, it has made the server read-only or stopped it first.
-            if (report.Problem.Length == 0 || report.ErrantGtidSet is not null || report.IsBegun)
+            if (report.HasRejoined() || report.ErrantGtidSet is not null || report.IsBegun)
             {
                 state = await ConfirmFenceAsync(state, report.Key);
             }

@@ -72,6 +72,9 @@ public sealed record RejoinReport(InstanceKey Key, string Problem, string? Erran
     /// <summary>Without GTIDs, in words what the instance has in its binary log and the new primary lacks; empty for nothing.</summary>
     public string OwnLog { get; init; } = "";
 
+    /// <summary>Whether it replicates from the new primary.</summary>
+    public bool HasRejoined() => Problem.Length == 0;
+
     /// <summary>It was stopped to be set back.</summary>
     public bool IsBegun { get; init; }
 

@@ -148,7 +148,7 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
         }
         finally
         {
-            metrics.Stepped(step, record.Error.Length == 0, (record.EndedAt ?? record.StartedAt) - record.StartedAt);
+            metrics.Stepped(step, record.HasSucceeded(), (record.EndedAt ?? record.StartedAt) - record.StartedAt);
             await (
                 _hurried.ContainsKey(ticket.Uid)
                     ? WaitBrieflyAsync(SaveAfterAsync(beginning, record))

@@ -246,7 +246,7 @@ public sealed class RebuildStep(
     )
     {
         var request = RequestFor(rebuild, Action.Discard, rebuild.Primary);
-        if (rebuild is { IsSaved: true, Error: "" })
+        if (rebuild.IsSaved && !rebuild.HasFailed())
         {
             var state = await store.States.GetAsync(clusterId, cancellationToken);
             request.Rebuild.DeleteOldData = RebuildTransitions.HasSamePrimary(state, rebuild);

@@ -64,7 +64,7 @@ public sealed class Reconciler(
         await rebuilds.RunAsync(topology, client, cancellationToken);
         var isStored = await LearnAsync(record, topology, client, cancellationToken);
         var differences = Differences.Find(topology, Policies.ForRecovery(options, topology));
-        var safe = differences.Where(difference => difference.Obstacle.Length == 0).ToList();
+        var safe = differences.Where(difference => difference.IsSafe()).ToList();
         _schedule.Keep(safe);
         foreach (var difference in safe)
         {

@@ -158,7 +158,7 @@ public static class RecoverCluster
         }
 
         await run.Cluster.CallAsync(ClusterOperations.ReportRejoin, report);
-        return report.Problem.Length == 0 ? outcome : outcome.With(report.Problem);
+        return report.HasRejoined() ? outcome : outcome.With(report.Problem);
     }
 
     private static async Task<RecoveryOutcome> RepairAsync(

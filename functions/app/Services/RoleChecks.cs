@@ -28,7 +28,7 @@ internal sealed class RoleChecks(
             var steps = await store.Steps.ListAsync(switchover.Uid, cancellationToken);
             areWritesStopped =
                 steps.Exists(step => step.Step == RecoveryTimeline.Demote)
-                && !steps.Exists(step => step is { Step: RecoveryTimeline.UndoDemotion, EndedAt: not null, Error: "" });
+                && !steps.Exists(step => step.Step == RecoveryTimeline.UndoDemotion && step.HasSucceeded());
         }
 
         var route = await store.Routes.FindAsync(view.Record.ClusterId, cancellationToken);

@@ -15,7 +15,7 @@ internal static class ReconcileRule
             .Find(context.Topology, context.Policy.Replication)
             .Where(difference => difference.Instance == context.Instance.Key && !difference.IsRejoin())
             .ToList();
-        var safe = differences.FindAll(difference => difference.Obstacle.Length == 0);
+        var safe = differences.FindAll(difference => difference.IsSafe());
         if (safe.Count == 0)
         {
             draft.Refuse(

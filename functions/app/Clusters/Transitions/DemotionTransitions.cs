@@ -43,7 +43,7 @@ internal static class DemotionTransitions
             return state with { Demoted = [.. state.Demoted, follower] };
         }
 
-        var rejoined = report.Problem.Length == 0;
+        var rejoined = report.HasRejoined();
         var downtimes = new Dictionary<string, Downtime>(state.Downtimes);
         if (rejoined)
         {

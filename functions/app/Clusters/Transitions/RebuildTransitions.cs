@@ -47,7 +47,8 @@ internal static class RebuildTransitions
             return state;
         }
         if (
-            rebuild is { Phase: RebuildPhase.Ended, Error: "", Request.Mode: not RebuildMode.Export }
+            !rebuild.HasFailed()
+            && rebuild is { Phase: RebuildPhase.Ended, Request.Mode: not RebuildMode.Export }
             && state.Demoted.Any(d => d.Key == rebuild.Request.Instance)
         )
         {

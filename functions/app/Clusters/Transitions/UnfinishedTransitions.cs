@@ -103,7 +103,7 @@ internal static class UnfinishedTransitions
             .Where(step => step.Target is not null && (opening.Contains(step.Step) || closing.Contains(step.Step)))
             .OrderBy(step => step.StartedAt)
             .GroupBy(step => step.Target!.Value)
-            .Where(own => own.Last() is not { EndedAt: not null, Error: "" } last || !closing.Contains(last.Step))
+            .Where(own => !own.Last().HasSucceeded() || !closing.Contains(own.Last().Step))
             .Select(own => own.Key);
 
     private static ClusterState Unsettle(ClusterState state, RecoveryRecord recovery) =>

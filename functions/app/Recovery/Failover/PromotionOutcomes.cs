@@ -91,7 +91,7 @@ public sealed class PromotionOutcomes(
         var steps = await store.Steps.ListAsync(input.Ticket.Uid, cancellationToken);
         var attempts = steps.FindAll(s => s.Step == RecoveryTimeline.Promote && s.Target == candidate);
         var answer = await engines.For(candidate).PingAsync(candidate, ProbeTimeouts.Patient, cancellationToken);
-        if (answer.IsWritable == true || attempts.Exists(step => step is { EndedAt: not null, Error: "" }))
+        if (answer.IsWritable == true || attempts.Exists(step => step.HasSucceeded()))
         {
             return StepOutcome.Done;
         }

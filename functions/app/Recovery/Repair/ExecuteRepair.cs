@@ -73,7 +73,7 @@ public sealed class ExecuteRepair(
             MayHaveStopped = await instances.MayHaveStoppedAsync(input, context.CancellationToken),
         };
 
-        static bool IsDone((PlanStep Step, MoveResult Result) done) => done.Result.Problem.Length == 0;
+        static bool IsDone((PlanStep Step, MoveResult Result) done) => done.Result.HasSucceeded();
     }
 
     private async Task<MoveResult> RunAsync(
@@ -108,7 +108,7 @@ public sealed class ExecuteRepair(
             await using var instance = await guard.OpenAsync(input.Ticket, step.Target, cancellationToken);
             if (
                 step.Kind == PlanStepKind.MakeWritable
-                && await WhyNotWritableAsync(input, cancellationToken) is { Length: > 0 } reason
+                && await WhyNotWritableAsync(input, cancellationToken) is { } reason
             )
             {
                 return new MoveResult(reason, IsLost: true);
@@ -166,7 +166,7 @@ public sealed class ExecuteRepair(
     }
 
     // Another operator may have moved it since it was planned.
-    private async Task<string> WhyNotMoveAsync(
+    private async Task<string?> WhyNotMoveAsync(
         RecoveryStepInput input,
         PlanStep step,
         InstanceSnapshot snapshot,
@@ -175,12 +175,12 @@ public sealed class ExecuteRepair(
     {
         var source = await reader.SourceOfAsync(input.Ticket.ClusterId, snapshot, cancellationToken);
         return source == input.Plan!.OldPrimary || source == step.Source
-            ? ""
+            ? null
             : $"{step.Target} replicates from {source?.ToString() ?? "nobody"} now and not from {input.Plan.OldPrimary}: another operator moved it. It was left there.";
     }
 
-    // Long may have passed since it was planned, above all in a second run: one more look, and the last.
-    private async Task<string> WhyNotWritableAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    // The plan may be old, especially in a second run, so the cluster is probed once more.
+    private async Task<string?> WhyNotWritableAsync(RecoveryStepInput input, CancellationToken cancellationToken)
     {
         var topology = await reader.ProbeAsync(
             input.Ticket.ClusterId,
@@ -191,7 +191,7 @@ public sealed class ExecuteRepair(
         );
         var blockers = RecoveryPlanner.PlanReadOnlyPrimary(topology, input.Plan!.OldPrimary).Blockers;
         return blockers.All(b => b.Code == BlockerCode.AlreadyWritable)
-            ? ""
+            ? null
             : string.Join(' ', blockers.Select(b => b.Reason));
     }
 

@@ -7,4 +7,7 @@ public sealed record MoveResult(string Problem, bool IsLost)
 {
     /// <summary>It replicates from its new source.</summary>
     public static MoveResult Moved { get; } = new("", IsLost: false);
+
+    /// <summary>Whether the move went as planned.</summary>
+    public bool HasSucceeded() => Problem.Length == 0;
 }

@@ -39,7 +39,7 @@ public sealed class RepointReplicas(ReplicaMover mover, LostReplicaDetacher deta
                             await mover.MoveAsync(
                                 ticket,
                                 step,
-                                mayMove: null,
+                                whyNotMove: null,
                                 mayComeLater: plan.Kind == RecoveryKind.DeadPrimary,
                                 cancellationToken,
                                 go

@@ -140,9 +140,9 @@ internal sealed class SiblingMoves
             sibling.IsStopped.SetResult(true);
         }
 
-        var mayMove = await await Task.WhenAny(sibling.MayMove.Task, _promoting.Task);
+        var whyNotMove = await await Task.WhenAny(sibling.MayMove.Task, _promoting.Task);
         await Task.WhenAll(earlier);
-        return mayMove;
+        return whyNotMove;
     }
 
     private sealed record Sibling(PlanStep Step, bool GoesAhead)

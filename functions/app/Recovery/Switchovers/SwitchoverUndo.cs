@@ -111,9 +111,7 @@ public sealed class SwitchoverUndo(
 
         try
         {
-            var isReopened = steps.Exists(step =>
-                step is { Step: RecoveryTimeline.UndoDemotion, EndedAt: not null, Error: "" }
-            );
+            var isReopened = steps.Exists(step => step.Step == RecoveryTimeline.UndoDemotion && step.HasSucceeded());
             var doubt = isReopened ? null : await ReopenIfSafeAsync(input);
             if (doubt is not null)
             {

@@ -62,6 +62,9 @@ public sealed record RebuildRecord : StoredRecord
     /// <summary>Why it failed; empty if it has not.</summary>
     public string Error { get; init; } = "";
 
+    /// <summary>Whether a step has failed, or the rebuild was canceled.</summary>
+    public bool HasFailed() => Error.Length > 0;
+
     /// <summary>The record at the start of another step.</summary>
     public RebuildRecord Enter(RebuildPhase phase) =>
         this with

@@ -33,6 +33,9 @@ public sealed record RecoveryStepRecord(
     /// <summary>It is the delivery of an event to a webhook.</summary>
     public bool IsDelivery => Step.StartsWith(DeliveryPrefix, StringComparison.Ordinal);
 
+    /// <summary>Whether it has ended without an error.</summary>
+    public bool HasSucceeded() => EndedAt is not null && Error.Length == 0;
+
     /// <summary>Without GTIDs: where the old primary's log ends for the candidate, and where the candidate's own log stands then; null for other steps.</summary>
     public PositionEquivalence? Place { get; init; }
 
