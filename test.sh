@@ -13,7 +13,8 @@ alone=(faults)
 # Any other suite starts when a lane is free, in this order: those that mostly wait beside those that compute, the short ones last.
 # More lanes are slower: servers, managers and their watchers cost processor time for as long as they are up.
 three_at_a_time=(endtoend managers infra simulation app mysql storage agent postgresql scaleout runtime opengauss packages)
-two_at_a_time=(durability web cli model format core)
+two_at_a_time=(durability web cli)
+beside_production=(model format core) # They only compute, and it mostly waits.
 declare -A starts_after=(
   [opengauss]='endtoend'      # many database servers at once: beside each other they would not answer in time
   [web]='endtoend managers'   # the browser drops its requests when a network is made
@@ -43,6 +44,7 @@ main() {
     for suite in "${two_at_a_time[@]}"; do start "$suite" 2; done
     wait
     start production 1 # seven hosts, whose mount namespaces would keep other suites' disks alive
+    for suite in "${beside_production[@]}"; do start "$suite" 2; done
     wait
     for suite in "${suites[@]}"; do run_again "$suite"; done
     for suite in "${suites[@]}"; do sum "$suite"; done

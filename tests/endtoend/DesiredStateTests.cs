@@ -125,7 +125,7 @@ public sealed class DesiredStateTests
         await commit.WaitAsync(TimeSpan.FromSeconds(20), Cancelled);
     }
 
-    [Fact]
+    [LongFact]
     public async Task With_two_servers_that_may_degrade_commits_go_on_and_wait_again_when_the_partner_is_back()
     {
         await using var fleet = await Fleet.StartAsync(TwoServers, Quickly, Cancelled);

@@ -120,7 +120,7 @@ public sealed class GuaranteeTests
         Assert.NotNull((await fleet.WaitForRecoveryAsync()).Successor);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_delayed_fence_request_does_not_hit_a_primary_that_has_its_role_back()
     {
         await using var fleet = await StartInNamespacesAsync(o => o with { InstancePollSeconds = 1 });

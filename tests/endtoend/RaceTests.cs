@@ -51,7 +51,7 @@ public sealed class RaceTests
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_primary_that_is_back_at_once_keeps_its_role_or_is_fenced()
     {
         var topology = new TopologyOptions { Layout = TopologyLayout.ThreeNodes };

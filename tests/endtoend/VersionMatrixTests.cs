@@ -16,7 +16,7 @@ public sealed class VersionMatrixTests
     public Task The_same_holds_on_newer_versions(ServerFlavor flavor) =>
         A_killed_primary_is_replaced_comes_back_and_takes_over_again(flavor);
 
-    [Theory, InlineData(ServerFlavor.MySql57), InlineData(ServerFlavor.MySql8033)]
+    [Theory, InlineData(ServerFlavor.MySql57), LongData(ServerFlavor.MySql8033)]
     public async Task A_killed_primary_is_replaced_comes_back_and_takes_over_again(ServerFlavor flavor)
     {
         var topology = new TopologyOptions { Flavor = flavor, Layout = new([-1, 0, 0]) };

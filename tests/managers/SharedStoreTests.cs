@@ -60,7 +60,7 @@ public sealed class SharedStoreTests
         Assert.Equal(2, house.Inbox.Types.Count(type => type == "io.ham4db.post-primary-failover"));
     }
 
-    [Fact]
+    [LongFact]
     public async Task The_store_is_lost_and_with_it_a_primary_which_is_replaced_once_and_told_of_when_the_store_is_back()
     {
         var store = new PostgreSqlStoreServer();
@@ -169,7 +169,7 @@ public sealed class SharedStoreTests
         Assert.Equal(1, house.MostWritable);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_manager_that_is_cut_off_from_the_databases_or_from_the_store_leaves_the_next_failover_to_the_others()
     {
         Assert.Null(await TopologyNetwork.WhyUnavailableAsync(Cancelled));
@@ -223,7 +223,7 @@ public sealed class SharedStoreTests
         Assert.Equal(1, house.MostWritable);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_manager_that_still_reaches_the_primary_vetoes_its_failover()
     {
         Assert.Null(await TopologyNetwork.WhyUnavailableAsync(Cancelled));

@@ -57,7 +57,7 @@ public sealed class PostgreSqlRecipeTests : IDisposable
         Assert.StartsWith("apt install", Assert.Single(_page.Unread), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [LongFact]
     public async Task The_check_explains_missing_seeds_and_a_missing_replication_password()
     {
         await using var topology = await PostgreSqlTopology.StartAsync(Servers, Cancellation);
