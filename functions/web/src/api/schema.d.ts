@@ -40,23 +40,42 @@ export interface components {
             /** @description What they said. */
             comment: string;
         };
+        /** @description What an agent reports with each heartbeat. Members that are not known here are left alone: agents may be newer than the service. */
         AgentBody: {
+            /** @description Engine of its instance: opengauss or postgresql. */
             engine: null | string;
+            /** @description Host name or address under which the service reaches it and its instance. */
             address: null | string;
+            /** @description Port of the instance. */
             port: null | number;
+            /** @description Port of the agent. */
             agentPort: null | number;
+            /** @description Whether the agent is spoken to over TLS. */
             tls: null | boolean;
+            /** @description What its node is called. */
             nodeName: null | string;
+            /** @description What its cluster is called. */
             clusterName: null | string;
+            /** @description Its version. */
             agentVersion: null | string;
+            /** @description Seconds between two heartbeats. */
             intervalSeconds: null | number;
+            /** @description The longest time until a primary that was cut off accepts no write; 0 where it does not fence itself. */
             selfFencingSeconds: null | number;
+            /** @description How many manager addresses the agent sends heartbeats to. */
             managers?: null | number;
+            /** @description Requests the write lease. */
             lease?: components["schemas"]["LeaseBody"] | null;
+            /** @description The agent has yet to prove its server, and asks for a description of the one at its address. */
             needsServer?: null | boolean;
+            /** @description Why the agent's server is not the one at its address. Such a heartbeat registers nothing. */
             identityProblem?: null | string;
-            /** Format: date-time */
+            /**
+             * Format: date-time
+             * @description When the agent's certificate expires, if its renewal is overdue.
+             */
             certificateExpiresAt?: null | string;
+            /** @description Asks for how long the agent of this primary has not requested its write lease. */
             silenceOf?: null | string;
         };
         /**
@@ -991,7 +1010,9 @@ export interface components {
          * @enum {string}
          */
         ExclusionCause: "duplicateAddress" | "notAReplica" | "notDirect" | "unreachable" | "maintenance" | "serverState" | "logOverwritten" | "binlogServer" | "multiSource" | "groupMember" | "demoted" | "mustNot" | "hostFilter" | "noBinaryLog" | "noReplicaUpdates" | "delayed" | "applierError" | "notReplicating" | "unreadableGtidSet" | "errantTransactions" | "otherWritable";
+        /** @description The acknowledgment of an export and of the data that its rebuild has kept. */
         ExportAcknowledgmentBody: {
+            /** @description For how many more days the agent keeps them; AuditPurgeDays if omitted. */
             keepDays?: null | number;
         };
         /** @description An entry of DiscoverySeeds that could not be discovered. */
@@ -1137,11 +1158,17 @@ export interface components {
             /** @description So long after this one the next comes at the latest. Until then the rows are as true as while it was new: whatever a probe changes is written at once, and so all that is not known meanwhile is whether the prober lives. 0: there is one after every round. */
             intervalSeconds?: number;
         };
+        /** @description The answer to a heartbeat. */
         HeartbeatView: {
+            /** @description The agent. */
             id: string;
+            /** @description What puts its cluster in danger, in words; null for nothing. */
             warning: null | string;
+            /** @description The terms of the write lease; null unless it was requested. */
             lease: components["schemas"]["LeaseTerms"] | null;
+            /** @description The server at the agent's address; null unless it was requested and has just responded. */
             server: components["schemas"]["NamedServer"] | null;
+            /** @description The answer to silenceOf; null if it was not asked, or this manager cannot tell. */
             silentMilliseconds?: null | number;
         };
         /** @description An instance as the history of its cluster keeps it: where it stood, and no figure that changes all the time. */
@@ -1676,19 +1703,34 @@ export interface components {
             /** @description The URLs of the managers. */
             managers: string[];
         };
+        /** @description The exports and the former data directories of a cluster. */
         KeptDirectories: {
+            /** @description Oldest first. */
             directories: components["schemas"]["KeptDirectory"][];
+            /** @description Why an agent's directories are missing from the list, a sentence each. */
             problems: string[];
         };
+        /** @description An export or a former data directory on a database host. */
         KeptDirectory: {
+            /** @description The rebuild or rejoin that left it. */
             uid: string;
+            /** @description The server. */
             instance: components["schemas"]["InstanceKey"];
+            /** @description The directory on its host. */
             path: string;
+            /** @description It holds lost transactions, and not a former data directory. */
             isExport: boolean;
+            /** @description Its size. */
             bytes: number;
-            /** Format: date-time */
+            /**
+             * Format: date-time
+             * @description When it was last changed (UTC).
+             */
             createdAt: string;
-            /** Format: date-time */
+            /**
+             * Format: date-time
+             * @description When the agent deletes it (UTC); null until an operator acknowledges it.
+             */
             deleteAt: null | string;
         };
         /** @description Whether a scheduled event was enabled on a primary. Replicas show every event as disabled. */
