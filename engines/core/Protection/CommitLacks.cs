@@ -61,9 +61,7 @@ internal static class CommitLacks
             yield return new(
                 LackCode.TooFewAcknowledgers,
                 "After a failover, too few replicas would be left to acknowledge commits.",
-                primary.HasAcknowledgerRules()
-                    ? "Add a replica that the placement allows to acknowledge, or spread the servers over three zones."
-                    : $"Keep one more direct replica than commits wait for. {Remedies.Acknowledge(server)}",
+                DescribeAcknowledgerRemedy(topology, primary),
                 [
                     .. topology
                         .DescendantsOf(server.Key)
@@ -181,4 +179,16 @@ internal static class CommitLacks
         primary.SemiSync.ConnectedReplicas > topology.ReplicasOf(primary.Key).Count(AcknowledgingReplicas.IsWilling)
         || StandbyNames.Parse(primary.SemiSync.SynchronousStandbyNames).Names.Contains("*")
         || primary.ReplicationClients?.Any(client => client is { IsTool: true, Acknowledges: true }) == true;
+
+    private static string DescribeAcknowledgerRemedy(ClusterTopology topology, ClusterMember primary)
+    {
+        if (topology.Members.Values.FirstOrDefault(member => !member.IsLastCheckValid) is { } down)
+        {
+            return $"Start {down.Key}, or add a replica.";
+        }
+
+        return primary.HasAcknowledgerRules()
+            ? "Add a replica that the placement allows to acknowledge, or spread the servers over three zones."
+            : $"Keep one more direct replica than commits wait for. {Remedies.Acknowledge(primary.Snapshot)}";
+    }
 }

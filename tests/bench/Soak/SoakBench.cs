@@ -48,7 +48,7 @@ internal static class SoakBench
             await timer.WaitForNextTickAsync();
             try
             {
-                await AcknowledgeExportsAsync(http, managers);
+                await AcknowledgeAsync(http, managers);
                 samples.Add(await sampler.SampleAsync());
                 var figures = string.Join(' ', samples[^1].Values.Select(value => $"{value:F0}"));
                 var gap = application.GapSince(began).TotalSeconds;
@@ -81,11 +81,16 @@ internal static class SoakBench
         return settings;
     }
 
-    // This stands for the operator who has reviewed them.
-    private static async Task AcknowledgeExportsAsync(HttpClient http, Contender managers)
+    // This stands for the operator who has reviewed the recoveries and the exports.
+    private static async Task AcknowledgeAsync(HttpClient http, Contender managers)
     {
         var cluster = await managers.FindClusterAsync() ?? throw new InvalidOperationException("No cluster is listed.");
-        var path = $"{managers.Apis[0]}v2/clusters/{cluster.GetProperty("clusterId")}/exports";
+        var url = $"{managers.Apis[0]}v2/clusters/{cluster.GetProperty("clusterId")}";
+
+        // Repeated failovers that nobody acknowledges block the next one.
+        using var answer = await http.PostAsJsonAsync($"{url}/acknowledge", new { comment = "soak" });
+        answer.EnsureSuccessStatusCode();
+        var path = $"{url}/exports";
         var exports = await http.GetFromJsonAsync<JsonElement>(path);
         foreach (var directory in exports.GetProperty("directories").EnumerateArray())
         {

@@ -186,7 +186,7 @@ public sealed class RecoveryTrigger(
 
         if (request is { Kind: RecoveryKind.DeadPrimary, ReplacesLiving: false, Outage: null })
         {
-            return new PlanBlocker(BlockerCode.WithinTolerance, $"{request.Primary} still responds to pings.");
+            return new PlanBlocker(BlockerCode.WithinTolerance, $"No ping of {request.Primary} has failed yet.");
         }
 
         // A hopeless attempt would take the epoch from the rejoin or the repair that brings an acknowledger back.
