@@ -220,9 +220,8 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         {
             try
             {
-                var result = await read(_shared!);
-                Volatile.Write(ref _answeredAt, _time.GetTimestamp());
-                return result;
+                // Not every read reaches a server, so only writes and the copy count as answers.
+                return await read(_shared!);
             }
             catch (StoreUnavailableException exception)
             {

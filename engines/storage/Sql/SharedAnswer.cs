@@ -21,11 +21,9 @@ internal sealed class SharedAnswer<T>(Func<Task<T>> ask)
 
     private async Task<T> AfterAsync(Task<T> before)
     {
-        await before.ContinueWith(
-            _ => { },
-            CancellationToken.None,
-            TaskContinuationOptions.None,
-            TaskScheduler.Default
+        // Without the yield this could clear `next` before the caller sets it, and all later callers would get this answer.
+        await ((Task)before).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding
         );
         Task<T> mine;
         lock (gate)

@@ -135,6 +135,22 @@ public sealed class DetachedTests : IAsyncLifetime
         Assert.NotNull(store.Detached);
     }
 
+    [Fact]
+    public async Task A_reader_with_an_outdated_position_does_not_hide_that_the_store_is_down()
+    {
+        await WriteAsync(_shared, "decisions", "a", """{"epoch":1}""");
+        var link = new InterruptedStore(_shared);
+        await using var store = Open(link, "copy");
+
+        await UntilAsync("the copy is used", async () =>
+        {
+            Assert.Null(await store.ReadAsync(after: long.MaxValue, limit: 1, Token));
+            return await IsCopiedAsync(link, store, "a");
+        });
+
+        Assert.NotNull(store.Detached);
+    }
+
     private DetachableTableStore Open(InterruptedStore link, string copy) =>
         new(
             () => link.IsDown ? throw new StoreUnavailableException("The store is down.") : link,
