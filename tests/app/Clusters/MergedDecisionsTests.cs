@@ -81,7 +81,8 @@ public sealed class MergedDecisionsTests
     [Fact]
     public void The_demotion_of_a_completed_failover_replaces_that_of_its_unfinished_rival()
     {
-        var rival = Demoting("rival", "db-2", Then, wasProtected: true);
+        var unfinished = FleetJson.Read<ClusterState>(Demoting("rival", "db-2", Then, wasProtected: true));
+        var rival = FleetJson.Write(unfinished with { Term = new(unfinished.Demoted[0].Key, default) });
         var winner = FleetJson.Read<ClusterState>(Demoting("winner", "db-2", Then.AddSeconds(8), wasProtected: true));
         var recovery = FleetJson.Read<ClusterState>(Running("winner", RecoveryKind.DeadPrimary, 6)).ActiveRecovery!;
         var completed = FleetJson.Write(
