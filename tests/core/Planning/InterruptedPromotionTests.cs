@@ -55,10 +55,12 @@ public sealed class InterruptedPromotionTests
     }
 
     [Theory]
-    [InlineData(false, PromotionCourse.Undo)]
-    [InlineData(true, PromotionCourse.Complete)]
+    [InlineData(false, "1:1-100", PromotionCourse.Undo)]
+    [InlineData(true, "1:1-100", PromotionCourse.Undo)]
+    [InlineData(true, "1:1-100,2:1", PromotionCourse.Complete)]
     public void A_replica_that_got_more_from_the_old_primary_counts_unless_the_candidate_may_have_committed(
         bool hasMoved,
+        string candidateHas,
         PromotionCourse expected
     )
     {
@@ -66,6 +68,7 @@ public sealed class InterruptedPromotionTests
             .Oracle(2)
             .Snapshot([1], s => s with { IsReadOnly = true })
             .Has("1:1-101", 1, 3)
+            .Has(candidateHas, 2)
             .Snapshot([2], s => s with { Replication = null });
 
         Assert.Equal(expected, (Of(fleet) with { HasMovedReplicas = hasMoved }).Judge());

@@ -88,8 +88,15 @@ public sealed record InterruptedPromotion(
 
     private bool IsOvertaken(ClusterMember candidate) =>
         candidate.Snapshot.IsReadOnly
-        && !HasMovedReplicas
-        && Topology.ReplicasOf(Plan.OldPrimary).Any(replica => HasMore(replica, candidate, Plan));
+        && Topology
+            .ReplicasOf(Plan.OldPrimary)
+            .Any(replica => HasMore(replica, candidate, Plan) && (!HasMovedReplicas || HasAllOf(replica, candidate)));
+
+    // Such a candidate has acknowledged nothing of its own, even if replicas have followed it, as in an undone switchover.
+    private static bool HasAllOf(ClusterMember replica, ClusterMember candidate) =>
+        InstanceTransactions.Of(replica.Snapshot, replica.ErrantGtidSet).Held is { } theirs
+        && InstanceTransactions.Of(candidate.Snapshot, "").Held is { } own
+        && theirs.Contains(own);
 }
 
 /// <summary>How to go on with a change of the primary that ended in doubt.</summary>
