@@ -141,7 +141,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     /// <inheritdoc/>
     public async ValueTask<long> GetPositionAsync(CancellationToken ct) =>
-        await ReadAsync(async store =>
+        await ReadFeedAsync(async store =>
         {
             var generation = Interlocked.Read(ref _generation);
             return (generation << GenerationBits) | await ((IChangeFeed)store).GetPositionAsync(ct);
@@ -149,7 +149,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<RowChange>?> ReadAsync(long after, int limit, CancellationToken ct) =>
-        await ReadAsync(async store =>
+        await ReadFeedAsync(async store =>
         {
             var generation = Interlocked.Read(ref _generation);
             if (after >> GenerationBits != generation)
@@ -214,14 +214,21 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     private static ValueTask CloseAsync(ITableStore? store) => (store as IAsyncDisposable)?.DisposeAsync() ?? default;
 
-    private async Task<T> ReadAsync<T>(Func<ITableStore, Task<T>> read)
+    // A read of the change feed can be answered from memory, which says nothing about the store.
+    private Task<T> ReadFeedAsync<T>(Func<ITableStore, Task<T>> read) => ReadAsync(read, reachesServer: false);
+
+    private async Task<T> ReadAsync<T>(Func<ITableStore, Task<T>> read, bool reachesServer = true)
     {
         if (_detached is null)
         {
             try
             {
-                // Not every read reaches a server, so only writes and the copy count as answers.
-                return await read(_shared!);
+                var result = await read(_shared!);
+                if (reachesServer)
+                {
+                    Volatile.Write(ref _answeredAt, _time.GetTimestamp());
+                }
+                return result;
             }
             catch (StoreUnavailableException exception)
             {
