@@ -37,4 +37,16 @@ public sealed class ProtectionTests
         Assert.Contains(expected, run.Output, StringComparison.Ordinal);
         Assert.Equal(ExitCodes.Ok, run.ExitCode);
     }
+
+    [Fact]
+    public async Task A_cluster_in_a_recovery_is_described_in_words()
+    {
+        var cluster = Cluster.Replace("no-agent", "not-observed", StringComparison.Ordinal);
+        await using var api = await FakeApi.StartAsync("/api/v2/clusters", $"[{cluster}]");
+        api.Add("/api/v2/recoveries?unacknowledged=true&size=11", "[]");
+
+        var run = await CliRun.AskAsync(api.Address, "status");
+
+        Assert.Contains("shop: No [agent]. Next: ham4db status shop", run.Output, StringComparison.Ordinal);
+    }
 }

@@ -269,6 +269,18 @@ public sealed class RenderingTests
     }
 
     [Fact]
+    public async Task A_recovery_that_keeps_the_primary_has_no_loss_to_show()
+    {
+        var reopening = Samples.Recovery().Replace("deadPrimary", "readOnlyPrimary", StringComparison.Ordinal);
+        await using var api = await FakeApi.StartAsync("/api/v2/recoveries", $"[{reopening}]");
+
+        var run = await CliRun.AskAsync(api.Address, "recoveries");
+
+        Assert.Contains(" succeeded ", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("unknown", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_analysis_tells_codes_and_weaknesses()
     {
         const string Answer = """

@@ -210,7 +210,7 @@ public static class HealthVerdict
         );
         foreach (var finding in problems.DistinctBy(finding => finding.Code))
         {
-            var runbook = $"ham4db runbook {FailureAnalysis.LegacyName(finding.Code)}";
+            var runbook = $"ham4db runbook {finding.Code}";
             yield return new(HealthCode.PrimaryProblem, HealthState.Degraded, Describe(finding, findings), runbook);
         }
 

@@ -5,7 +5,7 @@ public static class ProtectionVerdict
 {
     private static readonly ProtectionLack NotObserved = new(
         LackCode.NotObserved,
-        "No manager has inspected the cluster recently.",
+        "A recovery is running, or no manager has inspected the cluster recently.",
         "Wait for the next probe or for the end of a recovery. If this persists, see the service's log.",
         []
     );

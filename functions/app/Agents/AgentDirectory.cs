@@ -81,7 +81,7 @@ public sealed class AgentDirectory(
                 );
             }
             // Another manager has forgotten it, unless it was written while the rows were read.
-            foreach (var (id, entry) in _entries.ToList())
+            foreach (var (id, entry) in _entries.ToArray())
             {
                 if (!rows.ContainsKey(id) && entry.Stored.SeenAt < now - ReadEvery)
                 {

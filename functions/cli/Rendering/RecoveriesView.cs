@@ -52,6 +52,7 @@ internal static class RecoveriesView
             "none" => "none found",
             "possible" => "[yellow]possible[/]",
             "known" => "[red]DATA LOST[/]",
-            _ => "unknown",
+            _ when recovery.Kind is "deadPrimary" or "plannedTakeover" => "unknown",
+            _ => "",
         };
 }

@@ -1,4 +1,5 @@
 using Ham4Db.Cli.Client;
+using Ham4Db.Core.Protection;
 
 namespace Ham4Db.Cli.Rendering;
 
@@ -57,9 +58,8 @@ internal static class StatusView
         screen.Line($"[bold]Protected: {clusters.Count - lacking.Count} of {Count(clusters.Count, "cluster")}[/]");
         foreach (var cluster in lacking.Take(Most))
         {
-            var codes = string.Join(", ", cluster.Protection!.Lacks.Select(lack => lack.Code).Distinct());
             var next = $"ham4db status {NameInCommands(cluster, clusters)}";
-            screen.Line("  " + SafeText.Markup($"{cluster.Alias}: {codes}. Next: {next}"));
+            screen.Line("  " + SafeText.Markup($"{cluster.Alias}: {Summarize(cluster.Protection!)} Next: {next}"));
         }
 
         if (lacking.Count > Most)
@@ -125,6 +125,12 @@ internal static class StatusView
         var isUnique = clusters.Count(other => other.Alias == alias || other.ClusterId == alias) == 1;
         return isPlain && isUnique && !isSubcommand ? alias : cluster.ClusterId;
     }
+
+    // Every cluster has this lack during a recovery, and its code alone reads like a further failure.
+    private static string Summarize(ProtectionModel protection) =>
+        protection.Lacks is [{ Code: LackCode.NotObserved } only]
+            ? only.Description
+            : $"{string.Join(", ", protection.Lacks.Select(lack => lack.Code).Distinct())}.";
 
     private static string Count(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 }
