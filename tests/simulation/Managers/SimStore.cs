@@ -83,17 +83,33 @@ internal sealed class RemoteStore(World world, StoreServer server, SimProcess pr
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2.5);
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan SearchTimeout = TimeSpan.FromSeconds(0.5);
+
+    private bool _hasWriteFailed;
 
     protected override async ValueTask<T> ReadAsync<T>(Func<T> read, CancellationToken cancellationToken)
     {
+        await FindServerAsync(cancellationToken);
         var call = new Call<T>(World.Network, process, server) { IsRead = true };
         return Unwrap(await call.SendAsync(answer => answer(read()), ReadTimeout, cancellationToken));
     }
 
     protected override async Task<T> CommitAsync<T>(Func<T> write, CancellationToken cancellationToken)
     {
+        await FindServerAsync(cancellationToken);
+        return await SendWriteAsync(write, WriteTimeout, cancellationToken);
+    }
+
+    // After a failed write, the real store uses a server again only when that server has taken a write.
+    private Task FindServerAsync(CancellationToken cancellationToken) =>
+        _hasWriteFailed ? SendWriteAsync(() => true, SearchTimeout, cancellationToken) : Task.CompletedTask;
+
+    private async Task<T> SendWriteAsync<T>(Func<T> write, TimeSpan timeout, CancellationToken cancellationToken)
+    {
         var call = new Call<T>(World.Network, process, server);
-        return Unwrap(await call.SendAsync(Commit, WriteTimeout, cancellationToken));
+        var reply = await call.SendAsync(Commit, timeout, cancellationToken);
+        _hasWriteFailed = reply.Failure is not null;
+        return Unwrap(reply);
 
         void Commit(Action<T> answer) => World.Scheduler.Current.After(WriteTime, () => answer(write()));
     }

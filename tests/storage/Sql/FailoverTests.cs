@@ -94,12 +94,26 @@ public sealed class FailoverTests
         Assert.NotNull(await reader.GetAsync(Table, "p", "after", Ct));
     }
 
-    private static Task<IStorePair> StartAsync(string engine) =>
+    // Otherwise reads would hide a store that takes no writes, and no manager would turn to its local copy.
+    [Fact]
+    public async Task A_primary_whose_commits_stall_is_not_read_either()
+    {
+        await using var pair = await PostgreSqlPair.StartAsync();
+        await using var store = new SqlTableStore(StoreAddress.Parse(pair.Address));
+        await WriteAsync(store, "before");
+        pair.KillStandby();
+
+        await Assert.ThrowsAsync<StoreUnavailableException>(() => WriteAsync(store, "waiting"));
+
+        await Assert.ThrowsAsync<StoreUnavailableException>(() => store.GetAsync(Table, "p", "before", Ct));
+    }
+
+    private static async Task<IStorePair> StartAsync(string engine) =>
         engine switch
         {
-            "mariadb" => MySqlPair.StartAsync(ServerFlavor.MariaDb),
-            "mysql" => MySqlPair.StartAsync(ServerFlavor.MySql),
-            _ => PostgreSqlPair.StartAsync(),
+            "mariadb" => await MySqlPair.StartAsync(ServerFlavor.MariaDb),
+            "mysql" => await MySqlPair.StartAsync(ServerFlavor.MySql),
+            _ => await PostgreSqlPair.StartAsync(),
         };
 
     // Whoever followed the old server reads everything anew, and positions go on rising.

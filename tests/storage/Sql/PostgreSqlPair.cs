@@ -7,7 +7,7 @@ internal sealed class PostgreSqlPair(PostgreSqlTopology topology) : IStorePair
     public string Address =>
         $"postgres://store:{Uri.EscapeDataString(MySqlStoreServer.AccountPassword)}@{string.Join(',', topology.Nodes.Reverse().Select(node => $"{node.Host}:{node.Port}"))}/ham4db_pair";
 
-    public static async Task<IStorePair> StartAsync()
+    public static async Task<PostgreSqlPair> StartAsync()
     {
         var topology = await PostgreSqlTopology.StartAsync(
             new PostgreSqlTopologyOptions { Layout = new([-1, 0]), SynchronousStandbyNames = "n2" },
@@ -18,6 +18,8 @@ internal sealed class PostgreSqlPair(PostgreSqlTopology topology) : IStorePair
     }
 
     public void Kill() => topology.Primary.Kill();
+
+    public void KillStandby() => topology.Nodes[1].Kill();
 
     public void Hang() => topology.Primary.Hang();
 

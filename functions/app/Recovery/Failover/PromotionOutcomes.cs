@@ -64,7 +64,10 @@ public sealed class PromotionOutcomes(
         };
     }
 
-    /// <summary>The candidates that provably acknowledged no commit, whatever became of their promotions.</summary>
+    /// <summary>
+    /// The candidates that provably acknowledged no commit, whatever became of their promotions. One that is seen
+    /// writable is not among them, because its promotion is completed instead of undone.
+    /// </summary>
     public async Task<IReadOnlyList<InstanceKey>> FindStarvedAsync(
         EpochTicket ticket,
         ClusterTopology topology,
@@ -78,7 +81,10 @@ public sealed class PromotionOutcomes(
         }
 
         var interrupted = Describe(state, topology, plan, await store.Steps.ListAsync(ticket.Uid, cancellationToken));
-        return [.. interrupted.Promoted.Distinct().Where(interrupted.IsStarved)];
+        var writable = topology
+            .Members.Values.Where(member => member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false })
+            .Select(member => member.Key);
+        return [.. interrupted.Promoted.Except(writable).Where(interrupted.IsStarved)];
     }
 
     /// <summary>The outcome of the promotion of one candidate.</summary>
