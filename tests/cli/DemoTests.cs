@@ -8,7 +8,7 @@ public sealed class DemoTests
 {
     private const int Servers = 5;
 
-    [Theory, InlineData("1"), InlineData("3")]
+    [Theory, InlineData("1"), LongData("3")]
     public async Task A_killed_primary_is_replaced_and_rejoins_and_the_result_is_one_JSON_document(string managers)
     {
         await using var demo = new DemoProcess("--once", "--json", "--managers", managers, "--listen", "127.0.0.1:0");
@@ -46,7 +46,7 @@ public sealed class DemoTests
         await demo.WaitUntilGoneAsync();
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_primary_that_hangs_is_replaced_and_fenced_when_it_wakes()
     {
         await using var demo = new DemoProcess(
@@ -67,7 +67,7 @@ public sealed class DemoTests
         await demo.WaitUntilGoneAsync();
     }
 
-    [Fact]
+    [LongFact]
     public async Task One_service_recovers_a_cluster_of_each_engine()
     {
         await using var demo = new DemoProcess("--once", "--json", "--engine", "all", "--listen", "127.0.0.1:0");

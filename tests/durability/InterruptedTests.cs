@@ -56,7 +56,7 @@ public sealed class InterruptedTests
         await EndsFailedAsync(rig, "responds again");
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_hung_primary_that_was_fenced_and_woke_while_the_manager_was_dead_does_not_leave_the_cluster_without_a_writable_primary()
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);
@@ -91,7 +91,7 @@ public sealed class InterruptedTests
         await EndsWithoutAsync(rig, candidate);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_takeover_whose_candidate_died_with_the_manager_leaves_the_old_primary_writable()
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);

@@ -27,7 +27,7 @@ public sealed class LoneManagersTests
     public Task One_may_promote_a_replica_that_the_other_still_takes_for_demoted() =>
         OnMariaDbAsync(TopologyLayout.ThreeNodes, PromoteWhomTheFirstHasDemotedAsync);
 
-    [Fact]
+    [LongFact]
     public Task A_witness_that_is_slow_once_does_not_fail_the_recovery() =>
         OnMariaDbAsync(TopologyLayout.ThreeNodes, async (fleet, first, _) =>
         {

@@ -89,7 +89,7 @@ public sealed class TwoManagersTests
         Assert.Equal(1, rig.MostWritable);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_recovery_whose_manager_died_is_left_to_it_by_the_other_and_goes_on_with_it()
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);
@@ -113,7 +113,7 @@ public sealed class TwoManagersTests
         await EndsWellAsync(rig, epoch: 1);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_recovery_that_was_overtaken_while_its_manager_was_dead_changes_nothing_more()
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);

@@ -85,7 +85,7 @@ public sealed class HangTests
         }
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_stall_within_the_tolerance_passes_and_a_hang_is_known_by_heartbeats_without_a_reconnect()
     {
         await using var fleet = await StartWithPatientReplicasAsync(o => o with { HangToleranceMilliseconds = 6000 });

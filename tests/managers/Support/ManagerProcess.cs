@@ -119,12 +119,26 @@ internal sealed class ManagerProcess : IAsyncDisposable
     }
 
     /// <summary>Runs a command against this manager, and returns its output. Throws if it fails.</summary>
-    public Task<string> RunAsync(params string[] arguments) =>
-        Shell.RunAsync(
-            "dotnet",
-            [Program, .. arguments, "--api", Address.AbsoluteUri],
-            TestContext.Current.CancellationToken
-        );
+    public async Task<string> RunAsync(params string[] arguments)
+    {
+        try
+        {
+            return await Shell.RunAsync(
+                "dotnet",
+                [Program, .. arguments, "--api", Address.AbsoluteUri],
+                TestContext.Current.CancellationToken
+            );
+        }
+        catch (TopologyException exception)
+            when (exception.Message.Contains("Internal error", StringComparison.Ordinal))
+        {
+            // Only the log has the cause.
+            var failure = ReadLog()
+                .Split('\n')
+                .SkipWhile(line => !line.Contains("A request failed", StringComparison.Ordinal));
+            throw new InvalidOperationException(string.Join('\n', failure.Take(20)), exception);
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {

@@ -13,7 +13,7 @@ public sealed class OldMySqlTests
     [Theory]
     [InlineData(Flavor.MySql57, "5.7")]
     [InlineData(Flavor.MySql8020, "8.0")]
-    [InlineData(Flavor.MySql8033, "8.0")]
+    [LongData(Flavor.MySql8033, "8.0")]
     public async Task An_older_MySQL_is_probed_and_changed_in_its_own_words(Flavor flavor, string version)
     {
         await using var lab = await Lab.StartAsync(flavor, servers: 3);

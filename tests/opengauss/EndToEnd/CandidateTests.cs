@@ -27,7 +27,7 @@ public sealed class CandidateTests
         await fleet.WaitForSourceAsync(fleet.Topology.Nodes.ToList().IndexOf(first), successor);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_candidate_that_dies_with_its_agent_while_it_is_promoted_comes_back_as_a_standby()
     {
         await using var fleet = await OpenGaussFleet.StartAsync(Three, configure: options =>
@@ -50,7 +50,7 @@ public sealed class CandidateTests
         await fleet.WaitForRejoinAsync(first, 3 - first);
     }
 
-    [Fact]
+    [LongFact]
     public async Task Who_lacks_acknowledged_rows_is_not_promoted_where_none_may_be_lost_and_who_has_them_is_once_it_is_back()
     {
         await using var fleet = await OpenGaussFleet.StartAsync(

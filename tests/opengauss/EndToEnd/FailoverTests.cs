@@ -77,7 +77,7 @@ public sealed class FailoverTests
         );
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_database_that_hangs_beside_a_living_agent_is_killed_replaced_and_built_anew_where_that_was_decided()
     {
         await using var fleet = await OpenGaussFleet.StartAsync(Synchronous, configure: options =>
@@ -99,7 +99,7 @@ public sealed class FailoverTests
         );
     }
 
-    [Fact]
+    [LongFact]
     public async Task An_agent_that_dies_alone_changes_nothing_and_a_database_that_was_stopped_is_replaced_and_started_as_a_standby()
     {
         await using var fleet = await OpenGaussFleet.StartAsync(new() { Layout = new TopologyLayout([-1, 0, 0]) });

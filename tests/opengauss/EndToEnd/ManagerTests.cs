@@ -54,7 +54,7 @@ public sealed class ManagerTests
         await fleet.WaitForSourceAsync(3 - promoted, promoted);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_manager_whose_store_is_behind_the_agents_catches_up_with_their_epoch()
     {
         const long Epoch = 50;
@@ -104,7 +104,7 @@ public sealed class ManagerTests
         Assert.True(await third.TryLockAsync("ham4db", TimeSpan.Zero, Cancelled));
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_manager_that_ends_during_a_promotion_goes_on_with_the_same_candidate_and_recovers_a_second_failure()
     {
         await using var fleet = await OpenGaussFleet.StartAsync(Three, configure: options =>

@@ -77,7 +77,7 @@ public sealed class DesiredStateTests
         );
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_standby_that_missed_a_takeover_replays_nothing_more_of_the_old_primary_and_follows_the_new()
     {
         var servers = new PostgreSqlTopologyOptions { Layout = TopologyLayout.ThreeNodes, UseSlots = true };

@@ -113,7 +113,7 @@ public sealed class FailoverTests
         Assert.Equal(fleet.Key(ahead), recovery.Successor);
     }
 
-    [Fact]
+    [LongFact]
     public async Task Known_loss_is_refused_where_the_policy_allows_none()
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(

@@ -58,7 +58,7 @@ public sealed class OlderStateTests
         );
     }
 
-    [Fact]
+    [LongFact]
     public async Task Under_require_an_asynchronous_one_is_isolated_until_an_operator_decides()
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(Patient, options =>
@@ -185,7 +185,7 @@ public sealed class OlderStateTests
         );
     }
 
-    [Fact]
+    [LongFact]
     public async Task Commits_that_wait_for_such_standbys_go_on_once_a_person_has_had_one_built_anew()
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(
@@ -250,7 +250,7 @@ public sealed class OlderStateTests
         await WaitUntilToldAsync(fleet);
     }
 
-    [Fact]
+    [LongFact]
     public async Task One_that_is_killed_under_load_and_back_at_once_is_not_taken_for_one()
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(

@@ -145,7 +145,7 @@ public sealed class RejoinTests
         Assert.Equal(HttpStatusCode.UnprocessableEntity, again.StatusCode);
     }
 
-    [Fact]
+    [LongFact]
     public async Task An_agent_that_dies_while_it_sets_back_and_an_app_that_dies_too_are_followed_by_ones_that_go_on()
     {
         await using var fleet = await StartAsync(Two);
@@ -258,7 +258,7 @@ public sealed class RejoinTests
         Assert.Equal("", await fleet.Topology.Primary.QueryAsync<string>(Names, Cancelled));
     }
 
-    [Fact]
+    [LongFact]
     public async Task One_that_died_with_unreplicated_rows_starts_read_only_and_keeps_them()
     {
         await using var fleet = await StartAsync(

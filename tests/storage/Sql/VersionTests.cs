@@ -25,7 +25,7 @@ public sealed class VersionTests
     [Theory]
     [InlineData(ServerFlavor.MariaDb)]
     [InlineData(ServerFlavor.MySql57)]
-    [InlineData(ServerFlavor.MySql8020)]
+    [LongData(ServerFlavor.MySql8020)]
     [InlineData(ServerFlavor.MySql)]
     public async Task MySql_and_MariaDb(ServerFlavor flavor)
     {
@@ -57,7 +57,7 @@ public sealed class VersionTests
 
     [Theory]
     [InlineData(13)]
-    [InlineData(18)]
+    [LongData(18)]
     public async Task PostgreSql(int version)
     {
         var options = new PostgreSqlTopologyOptions
