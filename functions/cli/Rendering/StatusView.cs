@@ -1,5 +1,4 @@
 using Ham4Db.Cli.Client;
-using Ham4Db.Core.Protection;
 
 namespace Ham4Db.Cli.Rendering;
 
@@ -128,7 +127,7 @@ internal static class StatusView
 
     // Every cluster has this lack during a recovery, and its code alone reads like a further failure.
     private static string Summarize(ProtectionModel protection) =>
-        protection.Lacks is [{ Code: LackCode.NotObserved } only]
+        protection.Lacks is [{ Code: "not-observed" } only]
             ? only.Description
             : $"{string.Join(", ", protection.Lacks.Select(lack => lack.Code).Distinct())}.";
 
