@@ -585,6 +585,7 @@ end:
 
 #include "lease.pml"
 #include "doubt.pml"
+#include "writestop.pml"
 
 init {
     atomic {
@@ -594,6 +595,7 @@ init {
         if
         :: agents -> run Lease()
         :: doubt -> run Doubt()
+        :: write_stop -> run WriteStop()
         :: else -> run Manager(0); run Manager(1); run Environment()
         fi
     }

@@ -68,6 +68,13 @@ SETTING(both_know, 0)                /* Both managers have the shared store. */
 SETTING(replica_restarts, 0)         /* After the promotion, a replica restarts before it is repointed. */
 SETTING(reach_resume, 0)             /* Goal: a suspended primary resumes. */
 
+/* The agent's timer in a write stop (writestop.pml) */
+SAFEGUARD(expiry_refuses_cancel)     /* An expired timer cannot be canceled. */
+SAFEGUARD(timer_knows_own_tickets)   /* An agent refuses the tickets of its previous process. */
+SAFEGUARD(ticket_starts_once)        /* A ticket starts the timer only once. */
+SETTING(write_stop, 0)               /* Checks that instead of the rest of the protocol. */
+SETTING(reach_agent_undo, 0)         /* Goal: the agent ends a write stop. */
+
 /* An interrupted promotion (doubt.pml) */
 SAFEGUARD(grant_restores_durability) /* Whoever makes a server writable first makes its commits wait. */
 SAFEGUARD(doubt_keeps_replicas_off)  /* While a promotion is in doubt, no replica returns to the old primary. */

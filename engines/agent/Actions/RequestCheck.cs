@@ -52,6 +52,8 @@ internal static partial class RequestCheck
         return CheckSource(request.SourceHost);
     }
 
+    public static bool IsId(string text) => IdPattern.IsMatch(text);
+
     /// <returns>Null if the host is empty or valid.</returns>
     public static Refusal? CheckSource(string host) =>
         host.Length > 0 && !HostPattern.IsMatch(host)

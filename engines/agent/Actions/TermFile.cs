@@ -9,6 +9,15 @@ internal sealed class TermFile(StateStore store)
 {
     private readonly Lock _lock = new();
 
+    /// <summary>The epoch of the latest recovery that the agent has been told of; 0 if the file is damaged.</summary>
+    public ulong ReadEpoch()
+    {
+        lock (_lock)
+        {
+            return TryLoad()?.Epoch ?? 0;
+        }
+    }
+
     /// <summary>Reads the term, or stores a newer one.</summary>
     /// <exception cref="RpcException">The file cannot be read or written.</exception>
     public KeptTerm Keep(KeptTerm offered)

@@ -36,6 +36,7 @@ internal static class AgentLogic
             .AddSingleton<Contacts>()
             .AddSingleton(provider => provider.GetRequiredService<StateStore>().LoadLease())
             .AddSingleton<WriteLease>()
+            .AddSingleton<WriteStopTimer>()
             .AddSingleton<Watchdogs>()
             .AddSingleton<WitnessPoll>()
             .AddSingleton<SourceReport>()

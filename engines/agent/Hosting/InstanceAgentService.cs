@@ -20,6 +20,7 @@ internal sealed class InstanceAgentService(
     LeaseTable leases,
     TermFile term,
     DrillFaults drills,
+    WriteStopTimer writeStop,
     IDatabase database,
     ServerProof proof,
     SourceReport source,
@@ -83,6 +84,12 @@ internal sealed class InstanceAgentService(
         EnsureRightServer();
         await drills.StrikeAsync(request, context.CancellationToken);
         return new();
+    }
+
+    public override Task<WriteStopTicket> TimeWriteStop(WriteStopRequest request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        return Task.FromResult(writeStop.Apply(request));
     }
 
     public override Task<Operation> GetOperation(OperationRequest request, ServerCallContext context) =>

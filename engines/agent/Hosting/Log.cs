@@ -141,6 +141,16 @@ internal static partial class Log
     [LoggerMessage(72, LogLevel.Error, "The watchdog {Device} may not fence this host in time: {Message}")]
     public static partial void WatchdogFailed(ILogger logger, string device, string message);
 
+    [LoggerMessage(
+        92,
+        LogLevel.Warning,
+        "The manager did not finish switchover {Order} in time, so the server accepts writes again."
+    )]
+    public static partial void WriteStopEnded(ILogger logger, string order);
+
+    [LoggerMessage(93, LogLevel.Warning, "The write stop of switchover {Order} is left to a manager: {Message}")]
+    public static partial void WriteStopNotEnded(ILogger logger, string order, string message);
+
     [LoggerMessage(95, LogLevel.Information, "{Folder} was acknowledged, and has now been deleted.")]
     public static partial void KeptDataDeleted(ILogger logger, string folder);
 

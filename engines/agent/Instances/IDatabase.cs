@@ -42,6 +42,10 @@ internal interface IDatabase
     /// <exception cref="ActionFailedException">It still runs.</exception>
     Task StopHardAsync(CancellationToken cancellationToken);
 
+    /// <summary>Ends the read-only mode in which a switchover has put a primary.</summary>
+    /// <exception cref="ActionFailedException">The server did not respond, or refused.</exception>
+    Task AllowWritesAsync(CancellationToken cancellationToken);
+
     /// <summary>The source that the server follows.</summary>
     /// <exception cref="ActionFailedException">The server did not say.</exception>
     Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken);

@@ -90,6 +90,9 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
     // The service manager would restart a server that was killed.
     public Task StopHardAsync(CancellationToken cancellationToken) => server.StopAsync(cancellationToken);
 
+    public Task AllowWritesAsync(CancellationToken cancellationToken) =>
+        server.QueryAsync("SET GLOBAL read_only = OFF", cancellationToken);
+
     public async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken)
     {
         const int Host = 1;

@@ -204,7 +204,7 @@ internal sealed class OpenGaussDatabase(
                 await ReloadAsync("default_transaction_read_only=on", cancellationToken);
                 break;
             case Action.SetWritable:
-                await ReloadAsync(Writable, cancellationToken);
+                await AllowWritesAsync(cancellationToken);
                 break;
             case Action.Checkpoint:
                 await programs.DoAsync(
@@ -241,6 +241,8 @@ internal sealed class OpenGaussDatabase(
 
     public Task UnblockRestartAsync(IActionProgress progress, CancellationToken cancellationToken) =>
         Task.CompletedTask;
+
+    public Task AllowWritesAsync(CancellationToken cancellationToken) => ReloadAsync(Writable, cancellationToken);
 
     public Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken) =>
         StopHardAsync(cancellationToken);

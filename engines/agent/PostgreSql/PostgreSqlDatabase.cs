@@ -187,7 +187,7 @@ internal sealed class PostgreSqlDatabase(
                 await SetAsync("default_transaction_read_only", "on", cancellationToken);
                 break;
             case Action.SetWritable:
-                await SetAsync("default_transaction_read_only", "off", cancellationToken);
+                await AllowWritesAsync(cancellationToken);
                 break;
             case Action.Checkpoint:
                 await _server.SqlAsync("CHECKPOINT", cancellationToken);
@@ -201,6 +201,9 @@ internal sealed class PostgreSqlDatabase(
         await _log.ReadAsync(timeline, from, cancellationToken);
 
     public Task StopHardAsync(CancellationToken cancellationToken) => _server.StopHardAsync(cancellationToken);
+
+    public Task AllowWritesAsync(CancellationToken cancellationToken) =>
+        SetAsync("default_transaction_read_only", "off", cancellationToken);
 
     // A manager stops a receiver by turning its host into a path.
     public async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken)

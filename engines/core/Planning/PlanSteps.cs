@@ -180,10 +180,13 @@ static class PlanSteps
                         Snapshot: { SemiSync.ReplicaActive: true, Replication.IsConnected: true }
                     }
             );
-        return
-        [
-            .. movable.OrderBy(m => m.Key).Take(acknowledging - Math.Max(1, old.Snapshot.SemiSync.WaitForReplicaCount)),
-        ];
+        var spare = acknowledging - Math.Max(1, old.Snapshot.SemiSync.WaitForReplicaCount);
+
+        // If the manager is lost meanwhile, half of the replicas must still renew the write lease.
+        var most = old.HoldsProtectedTerm
+            ? Math.Min(spare, context.Topology.LocalReplicasOf(old.Key).Count / 2)
+            : spare;
+        return [.. movable.OrderBy(m => m.Key).Take(most)];
     }
 
     // A server that ran as a primary follows no other by what SQL can do.

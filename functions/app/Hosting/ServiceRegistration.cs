@@ -195,6 +195,7 @@ public static class ServiceRegistration
         services.AddSingleton<SwitchoverCatchUp>();
         services.AddSingleton<SwitchoverUndo>();
         services.AddSingleton<WriteStop>();
+        services.AddSingleton<AgentUndo>();
         services.AddSingleton<InstanceRepair>();
         services.AddSingleton<LostReplicaDetacher>();
         services.AddSingleton<RepointReplicas>();

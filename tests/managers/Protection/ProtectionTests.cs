@@ -65,6 +65,7 @@ public sealed class ProtectionTests
             }
 
             await AssertProtectedAsync(cluster);
+            await new AbandonedSwitchover(cluster, primary, topology.Nodes[1]).RunOnPostgreSqlAsync();
             await AssertStaysProtectedAsync(cluster, topology.Nodes[1]);
 
             // Discovery cannot find a former primary that is down, so the new store needs the agents' term for it.
@@ -157,6 +158,7 @@ public sealed class ProtectionTests
 
         await primary.ExecuteAsync($"REVOKE {privilege} ON *.* FROM shop, writer", Token);
         await AssertProtectedAsync(cluster);
+        await new AbandonedSwitchover(cluster, primary, second).RunOnMySqlAsync();
         await AssertStaysProtectedAsync(cluster, second);
 
         // The address and the port stay right, and self-fencing would stop another server.

@@ -41,6 +41,7 @@ internal static class AgentService
             "KeepTerm" => await service.KeepTerm(KeptTerm.Parser.ParseFrom(body), context),
             "ReadLeaseSilence" => await service.ReadLeaseSilence(LeaseSilenceRequest.Parser.ParseFrom(body), context),
             "Drill" => await service.Drill(DrillRequest.Parser.ParseFrom(body), context),
+            "TimeWriteStop" => await service.TimeWriteStop(WriteStopRequest.Parser.ParseFrom(body), context),
             "GetOperation" => await service.GetOperation(OperationRequest.Parser.ParseFrom(body), context),
             "WatchOperation" => await WatchAsync(service, OperationRequest.Parser.ParseFrom(body), context),
             "ReadLog" => await service.ReadLog(LogRequest.Parser.ParseFrom(body), context),

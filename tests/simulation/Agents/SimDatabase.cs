@@ -73,6 +73,20 @@ internal abstract class SimDatabase(Server server, AgentOptions options, SimProc
             new() { ServesDataFolder = true, StartsReadOnly = server is not BinlogServer { StartsReadOnly: false } }
         );
 
+    public async Task AllowWritesAsync(CancellationToken cancellationToken)
+    {
+        await RequireAnswerAsync(cancellationToken);
+        Tell("ends read-only mode");
+        if (server is BinlogServer binlog)
+        {
+            binlog.SetReadOnly(false);
+        }
+        else
+        {
+            ((WalServer)server).SetDefaultReadOnly(false);
+        }
+    }
+
     public abstract Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken);
 
     public virtual bool StartsReadOnly(int pid) => false;

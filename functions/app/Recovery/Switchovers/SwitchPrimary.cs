@@ -22,6 +22,7 @@ public sealed class SwitchPrimary(
     RepointReplicas replicas,
     SwitchoverCatchUp catchUp,
     WriteStop writeStop,
+    AgentUndo agentUndo,
     SwitchoverUndo undo,
     WriteFence fence,
     OldPrimaryFence oldPrimaries,
@@ -202,13 +203,14 @@ public sealed class SwitchPrimary(
         }
 
         await switchover.Store.LocateAsync(old, cancellationToken);
+        var timer = await agentUndo.StartAsync(switchover, areWritesStopped, cancellationToken);
         await switchover.Claim.EnsureAsync(cancellationToken);
         InstanceSnapshot final;
         InstanceSnapshot? replayed;
         try
         {
             var started = time.GetTimestamp();
-            final = await writeStop.RunAsync(switchover, old, cancellationToken);
+            final = await writeStop.RunAsync(switchover, old, timer, cancellationToken);
             replayed = SwitchoverRules.BlocksCommits(switchover.Plan)
                 ? await switchover.Candidate.Session.ProbeAsync(cancellationToken)
                 : null;

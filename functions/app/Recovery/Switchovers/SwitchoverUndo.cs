@@ -24,6 +24,7 @@ public sealed class SwitchoverUndo(
     PromotionOutcomes promotions,
     WriteFence fence,
     RouterHolds routers,
+    AgentUndo agentUndo,
     RecoveryTimeline timeline,
     FleetStore store,
     TimeProvider time
@@ -74,7 +75,7 @@ public sealed class SwitchoverUndo(
             await (isSameProcess ? Task.CompletedTask : claim.EnsureAsync(CancellationToken.None));
             await using var old = await ResumeAsync(input);
             old.AuthorizeByLocks();
-            await GrantAsync(input.Ticket, old, new WriteGrant(CommitSettings.Unchanged, EnsureLocksAsync: null));
+            await GrantAsync(input, old, new WriteGrant(CommitSettings.Unchanged, EnsureLocksAsync: null));
             var recording = timeline.RecordAsync(
                 input.Ticket,
                 RecoveryTimeline.UndoDemotion,
@@ -178,7 +179,7 @@ public sealed class SwitchoverUndo(
             await EpochSession.EnsureInChargeAsync(store, ticket, CancellationToken.None);
             await using var old = await ResumeAsync(input);
             var commits = await old.ReadReopeningAsync(CancellationToken.None);
-            await GrantAsync(ticket, old, new WriteGrant(commits, claim.EnsureAsync));
+            await GrantAsync(input, old, new WriteGrant(commits, claim.EnsureAsync));
         }
     }
 
@@ -194,11 +195,12 @@ public sealed class SwitchoverUndo(
         return await sessions.ReplaceAsync(input.Ticket, key, CancellationToken.None);
     }
 
-    private async Task GrantAsync(EpochTicket ticket, EpochSession old, WriteGrant grant)
+    private async Task GrantAsync(RecoveryStepInput input, EpochSession old, WriteGrant grant)
     {
         await WriteAccess.GrantAsync(old, grant, CancellationToken.None);
-        background.Track(routers.ReleaseAsync(ticket));
-        await fence.ResumeEventsAsync(ticket, old, CancellationToken.None);
+        background.Track(routers.ReleaseAsync(input.Ticket));
+        background.Track(agentUndo.DismissAsync(input));
+        await fence.ResumeEventsAsync(input.Ticket, old, CancellationToken.None);
     }
 
     private async Task<(bool IsStranded, IReadOnlyList<string> Problems)> ResumeCandidateAsync(

@@ -17,6 +17,7 @@ public sealed class WriteStop(
     EngineRegistry engines,
     WriteFence fence,
     RouterHolds routers,
+    AgentUndo agentUndo,
     BinlogPositionMap place,
     TimeProvider time
 )
@@ -57,6 +58,7 @@ public sealed class WriteStop(
     internal async Task<InstanceSnapshot> RunAsync(
         Switchover switchover,
         EpochSession old,
+        WriteStopOrder? timer,
         CancellationToken cancellationToken
     )
     {
@@ -81,7 +83,7 @@ public sealed class WriteStop(
                 ? await ShutDownAsync(switchover, old, deadline.Token)
                 : await ReadFinalAsync(old.Session, switchover.Budget, deadline.Token);
             overdue = $"{switchover.Candidate.Key} did not execute everything that {old.Key} has";
-            await WaitForCandidateAsync(switchover, final, deadline.Token);
+            await WaitForCandidateAsync(switchover, final, timer, deadline.Token);
             if (!switchover.ShutsDown)
             {
                 overdue = $"{old.Key} did not report its final position";
@@ -161,7 +163,12 @@ public sealed class WriteStop(
         return isApplied ? await old.ProbeAsync(deadline) : throw new OperationCanceledException(deadline);
     }
 
-    private async Task WaitForCandidateAsync(Switchover switchover, InstanceSnapshot final, CancellationToken deadline)
+    private async Task WaitForCandidateAsync(
+        Switchover switchover,
+        InstanceSnapshot final,
+        WriteStopOrder? timer,
+        CancellationToken deadline
+    )
     {
         var candidate = switchover.Candidate;
         await candidate.ChangeAsync(
@@ -179,6 +186,9 @@ public sealed class WriteStop(
                 {
                     throw new OperationCanceledException(deadline);
                 }
+
+                // A primary that its agent reopens needs the candidate's acknowledgments.
+                await agentUndo.CancelAsync(timer, deadline);
 
                 // A lock can hold this up, so it belongs under the deadline and not into the promotion.
                 await session.StopReplicationAsync(deadline);

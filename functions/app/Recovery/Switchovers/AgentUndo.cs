@@ -1,0 +1,112 @@
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Recovery.Switchovers;
+
+/// <summary>
+/// Lets the old primary's agent end the write stop if this manager dies, hangs or is cut off. Only a protected cluster
+/// gets that, because there a primary that is reopened by mistake cannot commit without its replicas.
+/// </summary>
+public sealed class AgentUndo(EngineRegistry engines, FleetStore store, TimeProvider time)
+{
+    // Later than the manager's own undo, and early enough to restart PostgreSQL.
+    private const double ShareOfBudget = 0.9;
+
+    // An agent starts a timer up to 2 s late, and acts on it up to 2 s late.
+    private static readonly TimeSpan Lateness = TimeSpan.FromSeconds(4);
+
+    /// <summary>Starts the timer.</summary>
+    /// <param name="switchover">The switchover, before its write stop.</param>
+    /// <param name="areWritesStopped">An earlier run has stopped them, and may have a timer.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <returns>What to cancel before the promotion; null if the switchover proceeds without a timer.</returns>
+    internal async Task<WriteStopOrder?> StartAsync(
+        Switchover switchover,
+        bool areWritesStopped,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = await store.States.GetAsync(switchover.Ticket.ClusterId, cancellationToken);
+        if (state.Term is not { IsProtected: true } || FindTimer(switchover.Input) is not { } timer)
+        {
+            return null;
+        }
+
+        WriteStopOrder? order;
+        try
+        {
+            order = await RequestOrderAsync(timer, switchover.Input, cancellationToken);
+        }
+        catch (Exception exception) when (IsExpected(exception) && !areWritesStopped)
+        {
+            // An agent that cannot be reached must not prevent the switchover away from its host.
+            await OutwaitEarlierTimerAsync(state, switchover.Plan.OldPrimary, cancellationToken);
+            return null;
+        }
+
+        if (order is not null)
+        {
+            await timer.StartAsync(order, switchover.Budget * ShareOfBudget, cancellationToken);
+        }
+
+        return order;
+    }
+
+    /// <summary>Throws unless the old primary stays closed from here on.</summary>
+    internal Task CancelAsync(WriteStopOrder? order, CancellationToken cancellationToken) =>
+        order is null
+            ? Task.CompletedTask
+            : engines.For(order.Primary).Control!.WriteStopTimer.CancelAsync(order, cancellationToken);
+
+    /// <summary>Cancels any timer of a switchover that a manager has undone, so that it overrides no later command.</summary>
+    internal async Task DismissAsync(RecoveryStepInput input)
+    {
+        try
+        {
+            if (FindTimer(input) is { } timer)
+            {
+                await CancelAsync(
+                    await RequestOrderAsync(timer, input, CancellationToken.None),
+                    CancellationToken.None
+                );
+            }
+        }
+        catch (Exception exception) when (IsExpected(exception))
+        {
+            // The timer then repeats the undo, unless the agent learns of a newer epoch.
+        }
+    }
+
+    private static bool IsExpected(Exception exception) =>
+        exception is InstanceUnreachableException or InstanceOperationException;
+
+    private static async Task<WriteStopOrder?> RequestOrderAsync(
+        IWriteStopTimer timer,
+        RecoveryStepInput input,
+        CancellationToken cancellationToken
+    )
+    {
+        var primary = input.Plan!.OldPrimary;
+        return await timer.RequestTicketAsync(primary, cancellationToken) is { } ticket
+            ? new(primary, input.Ticket.Uid, input.Ticket.Epoch, ticket)
+            : null;
+    }
+
+    // The agent cannot lift the commit block of a PostgreSQL primary that keeps running.
+    private IWriteStopTimer? FindTimer(RecoveryStepInput input) =>
+        input.Plan is { OldPrimary.Engine: DatabaseEngine.MySql } or { Switchover.ShutsDown: true }
+            ? engines.For(input.Plan.OldPrimary).Control?.WriteStopTimer
+            : null;
+
+    // Clients still write during this wait.
+    private Task OutwaitEarlierTimerAsync(
+        ClusterState state,
+        InstanceKey primary,
+        CancellationToken cancellationToken
+    ) =>
+        state.LastRecovery?.Plan is { Switchover: { } earlier } plan && plan.OldPrimary == primary
+            ? Task.Delay(TimeSpan.FromMilliseconds(earlier.BudgetMilliseconds) + Lateness, time, cancellationToken)
+            : Task.CompletedTask;
+}
