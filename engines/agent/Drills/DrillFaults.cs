@@ -13,6 +13,7 @@ internal sealed class DrillFaults(
     ServerProcess process,
     WriteLease lease,
     OperationDesk desk,
+    TermFile term,
     ActionRunner runner,
     StateStore store,
     IHostApplicationLifetime lifetime,
@@ -32,7 +33,9 @@ internal sealed class DrillFaults(
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _undoing = _latest.IsUndone ? Task.CompletedTask : UndoAsync(_latest, lifetime.ApplicationStopping);
+        _undoing = _latest.IsUndone
+            ? Task.CompletedTask
+            : UndoAsync(_latest, term.ReadEpoch(), lifetime.ApplicationStopping);
         return Task.CompletedTask;
     }
 
@@ -106,10 +109,10 @@ internal sealed class DrillFaults(
         }
 
         Log.DrillBegun(logger, drill.Id, request.Isolate ? "suspended" : "killed");
-        _undoing = UndoAsync(drill, lifetime.ApplicationStopping);
+        _undoing = UndoAsync(drill, request.Epoch, lifetime.ApplicationStopping);
     }
 
-    private async Task UndoAsync(StoredDrill drill, CancellationToken stopping)
+    private async Task UndoAsync(StoredDrill drill, ulong epoch, CancellationToken stopping)
     {
         var started = time.GetTimestamp();
         var isUndone = false;
@@ -119,9 +122,9 @@ internal sealed class DrillFaults(
             var ended = desk.Ended;
             await Task.Delay(Pause, time, stopping);
 
-            // Managers that withheld the lease and grant it again have given up their failover.
+            // Managers that grant the lease again have given up their failover. A short one shows only in the epoch.
             var isGivenUp = wasDisputed && lease.IsUndisputed;
-            wasDisputed |= !lease.IsUndisputed;
+            wasDisputed |= !lease.IsUndisputed || term.ReadEpoch() > epoch;
             var isDue = isGivenUp || time.GetElapsedTime(started).TotalMilliseconds >= drill.DurationMilliseconds;
             var isIdle = desk.RunningId.Length == 0 && desk.Ended == ended;
             isUndone = await TryUndoAsync(drill, isDue && isIdle, stopping);
