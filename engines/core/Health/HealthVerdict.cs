@@ -187,6 +187,7 @@ public static class HealthVerdict
                         or DifferenceKind.WrongAcknowledgers
             )
             .Where(difference => !MemberHealth.IsExcused(facts.Topology.Members[difference.Instance]))
+            .Where(difference => !IsOnlyPreparation(difference, facts.Topology))
             .DistinctBy(difference => difference.Kind)
             .Select(difference => new HealthReason(
                 HealthCode.Drift,
@@ -194,6 +195,12 @@ public static class HealthVerdict
                 difference.Description,
                 ShowDesired(facts)
             ));
+
+    // No commit waits for a standby site, so the setting matters only after that site's promotion.
+    private static bool IsOnlyPreparation(Difference difference, ClusterTopology topology) =>
+        difference.Kind == DifferenceKind.NotAcknowledging
+        && difference.IsSafe()
+        && topology.IsAtStandbySite(topology.Members[difference.Instance]);
 
     private static string ShowDesired(HealthFacts facts) => $"ham4db desired {facts.Topology.ClusterId}";
 

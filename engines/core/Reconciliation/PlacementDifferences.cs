@@ -13,7 +13,9 @@ internal static class PlacementDifferences
             yield break;
         }
 
-        if (replica.Snapshot.SemiSync.ReplicaEnabled && replica.FindReplicaSide(source) == false)
+        // A receiver that has not restarted since the setting was turned off still acknowledges.
+        var acknowledges = replica.Snapshot.SemiSync is { ReplicaEnabled: true } or { ReplicaActive: true };
+        if (acknowledges && replica.FindReplicaSide(source) == false)
         {
             var obstacle = AwaitsOtherAcknowledgers(topology, source)
                 ? "Another replica has to acknowledge first."

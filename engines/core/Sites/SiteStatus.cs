@@ -53,7 +53,12 @@ public sealed record SiteStatus(string Name, bool IsActive, InstanceKey? Leader,
     private static string? Compare(InstanceSnapshot primary, InstanceSnapshot leader)
     {
         var written = InstanceTransactions.Of(primary, errant: null).Executed;
-        var received = InstanceTransactions.Of(leader, errant: null).Held;
+        var own = InstanceTransactions.Of(leader, errant: null);
+
+        // A promotion cannot use a relay log that the applier has stopped at.
+        var isStuck =
+            leader is { Key.Engine: DatabaseEngine.MySql, Replication.Applier: ReplicationThreadState.Stopped };
+        var received = isStuck ? own.Executed : own.Held;
         if (written is null || received is null || written.Kind != received.Kind)
         {
             return null;

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Core.Sites;
@@ -33,6 +34,38 @@ public sealed class PlacementTests
         Assert.Equal(isExecutable, plan.IsExecutable);
     }
 
+    [Theory]
+    [InlineData(2, 1, true)]
+    [InlineData(2, 2, false)]
+    [InlineData(3, 1, false)]
+    public void One_restart_of_a_replica_that_did_not_acknowledge_blocks_no_failover(
+        int port,
+        int restarts,
+        bool isExecutable
+    )
+    {
+        var fleet = PlacedFleet.Of("aabc").Dead(1).Acknowledge(port);
+        fleet.Snapshot([port], s => s with { SeenAt = TestFleet.Now.AddSeconds(20), UptimeSeconds = 5 });
+        fleet.Member([port], member => member with { Restarts = member.Restarts + restarts });
+
+        var plan = RecoveryPlanner.PlanDeadPrimary(
+            fleet.Topology,
+            TestFleet.Key(1),
+            new() { DataLoss = DataLossPolicy.Require }
+        );
+
+        Assert.Equal(isExecutable, plan.IsExecutable);
+    }
+
+    [Fact]
+    public void A_receiver_that_still_acknowledges_after_its_setting_was_turned_off_is_repaired()
+    {
+        var fleet = PlacedFleet.Of("aabc");
+        fleet.Snapshot([2], s => s with { SemiSync = new() { IsAvailable = true, ReplicaActive = true } });
+
+        Assert.Equal(DifferenceKind.WrongAcknowledgers, Assert.Single(FindDifferences(fleet)).Kind);
+    }
+
     [Fact]
     public void A_standby_site_is_not_promoted_although_nothing_else_is_left() =>
         Assert.False(PlanFailover(PlacedFleet.Of("abXY").Invalid(2)).IsExecutable);
@@ -48,6 +81,22 @@ public sealed class PlacementTests
         var difference = Assert.Single(FindDifferences(PlacedFleet.Of(zones).Acknowledge(port)));
 
         Assert.Equal((TestFleet.Key(port), DifferenceKind.WrongAcknowledgers), (difference.Instance, difference.Kind));
+    }
+
+    [Theory]
+    [InlineData(ReplicationThreadState.Running, "")]
+    [InlineData(ReplicationThreadState.Stopped, "10 transactions")]
+    public void A_standby_site_lacks_what_its_leader_cannot_apply(ReplicationThreadState applier, string lacking)
+    {
+        var fleet = PlacedFleet.Of("abcX").Has("0-1-110", 1).Has("0-1-100", 4);
+        fleet.Snapshot([4], s =>
+            s with
+            {
+                Replication = s.Replication! with { Applier = applier, RetrievedGtidSet = "0-1-110" },
+            }
+        );
+
+        Assert.Equal(lacking, SiteStatus.ListOf(fleet.Topology)[1].Unreplicated);
     }
 
     [Fact]

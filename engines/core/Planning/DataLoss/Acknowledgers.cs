@@ -58,7 +58,7 @@ sealed class Acknowledgers
         [
             .. _direct
                 .Where(member => member is { IsLastCheckValid: true, HadNoSourceAtRestart: false })
-                .Where(member => MayForgetAtRestart(member) && IsWaitedFor(member))
+                .Where(member => MayForgetAtRestart(member) && IsWaitedFor(member) && !WasExcluded(member))
                 .Where(member =>
                     member.FindStart() > _primary.SeenAt + ProbeRound || HasRestartedWithoutPrimary(member)
                 )
@@ -93,6 +93,12 @@ sealed class Acknowledgers
             || member.DiscardedGtidSet.Length > 0
         );
 
+    // A restart turns the replica side on again, which says nothing about the process that may have lost its relay log.
+    bool WasExcluded(ClusterMember member) =>
+        member.FindReplicaSide(_old) == false
+        && _desired.Find(member.Key)?.Seen is { Acknowledges: false } seen
+        && seen.Restarts + 1 == member.Restarts;
+
     // The desired state is learned only while the primary responds. This sees a restart that the uptime is too coarse for.
     bool HasRestartedWithoutPrimary(ClusterMember member) =>
         _desired.Find(member.Key)?.Seen?.Restarts < member.Restarts
@@ -107,7 +113,8 @@ sealed class Acknowledgers
             ? StandbyNames
                 .Parse(_primary.SemiSync.SynchronousStandbyNames)
                 .Includes(member.Snapshot.SemiSync.StandbyName)
-            : member.Snapshot.SemiSync.ReplicaEnabled || member.FindReplicaSide(_old) == true;
+            : member.Snapshot.SemiSync is { ReplicaEnabled: true } or { ReplicaActive: true }
+                || member.FindReplicaSide(_old) == true;
 
     bool IsListed(ClusterMember member) => Clients.SelectMany(Identify).Any(listed => listed.Key == member.Key);
 

@@ -66,7 +66,12 @@ internal static class InstanceSteps
     {
         var before = await run.Session.ProbeAsync(cancellationToken);
         await run.Session.SetSemiSyncReplicaAsync(IsOn(run), cancellationToken);
-        if (before.Replication is { IsRunning: true })
+
+        // A receiver reads the setting when it starts, so one that is still trying to connect has the old value too.
+        if (
+            before.Replication is
+            { Receiver: not ReplicationThreadState.Stopped, Applier: ReplicationThreadState.Running }
+        )
         {
             await run.Session.ReconnectReceiverAsync(cancellationToken);
         }
