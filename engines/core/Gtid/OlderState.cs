@@ -185,6 +185,21 @@ public static class OlderState
         && theirs.EndOf(TimelineOf(old)) is { } fork
         && (ulong)start.Position + ShutdownRecord < fork;
 
+    /// <summary>
+    /// Whether a PostgreSQL server runs as a primary on a timeline that the cluster had left before that server started.
+    /// A promotion begins a new timeline, so only a copy from before the change of primary does that.
+    /// </summary>
+    public static bool IsOnAbandonedTimeline(
+        InstanceSnapshot server,
+        InstanceSnapshot primary,
+        DateTimeOffset leftAt
+    ) =>
+        server is { Key.Engine: DatabaseEngine.PostgreSql, Replication: null }
+        && server.ServerId == primary.ServerId
+        && server.FindStart() > leftAt
+        && TimelineOf(server) is > 0 and var timeline
+        && timeline < TimelineOf(primary);
+
     /// <summary>What a PostgreSQL primary has written since it started.</summary>
     public static string WrittenSinceStart(InstanceSnapshot old) =>
         GtidSet.TryParse(old.GtidKind, old.ExecutedGtidSet, out var set)

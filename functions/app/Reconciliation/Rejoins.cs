@@ -18,14 +18,15 @@ public sealed class Rejoins(
     ReturnedReplicas returned
 )
 {
-    // What kept a replica from following may have gone.
-    private static readonly TimeSpan ReplicaAgain = TimeSpan.FromSeconds(20);
+    // What kept a replica from following may have gone, and commits may be waiting for it.
+    private static readonly TimeSpan FirstReplicaPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestReplicaPause = TimeSpan.FromSeconds(20);
 
     // Each search writes WAL itself, which would prompt the next one forever.
     private static readonly TimeSpan LateCommitSearch = TimeSpan.FromMinutes(10);
 
-    // The recovery under which each member was last tried.
-    private readonly Dictionary<InstanceKey, string> _attempts = [];
+    // The recovery under which each member was last tried, and how often.
+    private readonly Dictionary<InstanceKey, (string Uid, int Count)> _attempts = [];
 
     /// <summary>Starts the rejoin of a member, unless it is running or waits for an operator.</summary>
     public async Task StartAsync(
@@ -45,7 +46,7 @@ public sealed class Rejoins(
         }
 
         var ticket = new EpochTicket(cluster.Id, uid, cluster.State.Epoch);
-        var isRepeated = _attempts.GetValueOrDefault(member.Key) == uid;
+        var attempts = _attempts.TryGetValue(member.Key, out var last) && last.Uid == uid ? last.Count : 0;
         var isStarted = await starts.StartAsync(
             RejoinInstance.InstanceId(cluster.Id, member.Key, cluster.State.Generation),
             DurableNames.RejoinInstance,
@@ -56,11 +57,11 @@ public sealed class Rejoins(
             },
             client,
             cancellationToken,
-            isReplica && isRepeated ? ReplicaAgain : null
+            isReplica && attempts > 0 ? BackOff.After(attempts, FirstReplicaPause, LongestReplicaPause) : null
         );
         if (isStarted)
         {
-            _attempts[member.Key] = uid;
+            _attempts[member.Key] = (uid, attempts + 1);
         }
     }
 

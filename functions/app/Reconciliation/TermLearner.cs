@@ -1,3 +1,4 @@
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Protection;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Routing;
@@ -29,7 +30,7 @@ internal static class TermLearner
     }
 
     /// <summary>
-    /// The members of a protected cluster that a restart has left read-only without a source, beside a working primary.
+    /// The members of a protected cluster that a restart has left without a source, beside a working primary.
     /// A restored server or a restored store causes that. They rejoin like former primaries.
     /// </summary>
     public static IEnumerable<ClusterMember> FindStrays(ClusterState state, ClusterTopology topology)
@@ -42,12 +43,19 @@ internal static class TermLearner
             return [];
         }
 
+        var primary = topology.Members[term.Key].Snapshot;
         return topology
-            .Members.Values.Where(member => member is { RestartedReadOnly: true } or { RestartedWithoutSource: true })
-            .Where(member =>
-                member is { IsLastCheckValid: true, HasDeparted: false, InMaintenance: false, Downtime: null }
-            )
+            .Members.Values.Where(member => IsClosedStray(member) || IsRestoredPrimary(member))
+            .Where(member => member is { IsLastCheckValid: true, InMaintenance: false, Downtime: null })
             .Where(member => Departures.IsAlone(topology, member) && term.Precedes(member));
+
+        static bool IsClosedStray(ClusterMember member) =>
+            member is { HasDeparted: false } and ({ RestartedReadOnly: true } or { RestartedWithoutSource: true });
+
+        // This observation takes any writable server for departed, so the stored state decides.
+        bool IsRestoredPrimary(ClusterMember member) =>
+            state.Desired.Find(member.Key) is not { HasDeparted: true }
+            && OlderState.IsOnAbandonedTimeline(member.Snapshot, primary, term.At);
     }
 
     // No failure leads to this, because a server gets its durability before it gets writes.

@@ -73,8 +73,10 @@ internal static class UnfinishedTransitions
 
         if (recovery.Plan is not { } plan)
         {
+            // A failover also stops the replicas that were no witnesses, such as the leader of a standby site.
+            var started = request.Replicas.Where(key => closed.Desired.Find(key)?.Seen is { IsStarted: true });
             return recovery.Kind == RecoveryKind.DeadPrimary
-                ? Owe(Interrupt(closed, request.Witnesses), recovery.Failed, now)
+                ? Owe(Interrupt(closed, request.Witnesses.Union(started)), recovery.Failed, now)
                 : closed;
         }
 
