@@ -247,7 +247,14 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         }
 
         var slots = Directory.GetDirectories(Path.Combine(programs.DataFolder, "pg_replslot"));
-        foreach (var slot in slots.ExceptBy(kept, path => Path.GetFileName(path)))
+
+        // A manager has marked the slots of backup tools, and turns them into copies with the same position.
+        const string Marker = "ham4db_kept_";
+        var marked = slots
+            .Select(path => Path.GetFileName(path))
+            .Where(name => name.StartsWith(Marker, StringComparison.Ordinal))
+            .SelectMany(name => new[] { name, name[Marker.Length..] });
+        foreach (var slot in slots.ExceptBy(kept.Concat(marked), path => Path.GetFileName(path)))
         {
             // This is how PostgreSQL drops a slot atomically. It deletes the directory when it starts.
             Directory.Move(slot, slot + ".tmp");

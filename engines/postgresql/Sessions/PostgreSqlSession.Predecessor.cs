@@ -35,7 +35,7 @@ internal sealed partial class PostgreSqlSession
         await AdmitAsync(facts.StandbyName, cancellationToken);
         await AskAsync(RetentionSlot.Drop(standby.Key), cancellationToken);
 
-        // An older agent takes a tool's idle slot for that of an absent standby, and keeps it.
+        // The agent has kept the slots of tools, which have moved here.
         foreach (
             var row in await AskAsync(
                 $"SELECT substr(slot_name, {SlotNames.Kept.Length + 1}) FROM pg_replication_slots WHERE slot_name ~ '^({SlotNames.Kept}|{SlotNames.Copy})'",
@@ -43,7 +43,10 @@ internal sealed partial class PostgreSqlSession
             )
         )
         {
-            await standby.AskAsync(SlotRules.DropLeftBehind(row[0]!), cancellationToken);
+            foreach (var statement in SlotRules.GiveUp(row[0]!))
+            {
+                await standby.AskAsync(statement, cancellationToken);
+            }
         }
 
         // The agent keeps the server's settings, and this one would block every commit after a promotion by hand.

@@ -30,8 +30,21 @@ internal sealed class SlotRules(
             .Order(StringComparer.Ordinal),
     ];
 
-    /// <summary>Drops a former primary's slot for a tool that has moved on, where it would retain WAL forever.</summary>
-    public static string DropLeftBehind(string name) => Drop(name, isStandby: true);
+    /// <summary>
+    /// Turns a former primary's slot for a tool into a copy, because the slot itself would retain WAL forever. A new copy
+    /// would begin at the present position, and leave a gap for a tool that lags.
+    /// </summary>
+    public static IEnumerable<string> GiveUp(string name)
+    {
+        var copy = SqlText.Literal(SlotNames.Copy + name);
+        yield return $"""
+            SELECT pg_copy_physical_replication_slot(slot_name, {copy})::text {Idle(name, isStandby: true)}
+              AND restart_lsn IS NOT NULL AND current_setting('max_slot_wal_keep_size') <> '-1'
+              AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = {copy})
+              AND (SELECT count(*) FROM pg_replication_slots) < current_setting('max_replication_slots')::int
+            """;
+        yield return Drop(name, isStandby: true);
+    }
 
     /// <summary>The statements for one server, in order. A failure must end them, because later ones rely on earlier ones.</summary>
     public IReadOnlyList<string> For(SlotHolder server)
@@ -40,7 +53,7 @@ internal sealed class SlotRules(
             .Concat(WantedForMembers(server))
             .ToList();
         var unwanted = server.Slots.Keys.Where(SlotNames.IsManaged).Except(wanted.Select(slot => slot.Name)).ToList();
-        var statements = (server.IsStandby ? GiveUp(server) : TakeOver()).ToList();
+        var statements = (server.IsStandby ? GiveUpAll(server) : TakeOver()).ToList();
         var room = server.FreeSlots - members.Count;
         foreach (var slot in wanted)
         {
@@ -70,8 +83,8 @@ internal sealed class SlotRules(
                     : Create(name, retains: true, isStandby: false)
             );
 
-    private static IEnumerable<string> GiveUp(SlotHolder standby) =>
-        standby.NamesAfter(SlotNames.Kept).Where(standby.Slots.ContainsKey).Select(DropLeftBehind);
+    private static IEnumerable<string> GiveUpAll(SlotHolder standby) =>
+        standby.NamesAfter(SlotNames.Kept).Where(standby.Slots.ContainsKey).SelectMany(GiveUp);
 
     private static IEnumerable<string> Converge(SlotHolder server, Wanted wanted)
     {

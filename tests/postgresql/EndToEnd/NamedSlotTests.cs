@@ -49,6 +49,48 @@ public sealed class NamedSlotTests
     }
 
     [Fact]
+    public async Task A_former_primary_keeps_the_WAL_that_an_absent_tool_needs()
+    {
+        await using var fleet = await PostgreSqlFleet.StartAsync(
+            new() { Layout = new([-1, 0]), ExtraSettings = ["max_slot_wal_keep_size = '1GB'"] },
+            options =>
+                options with
+                {
+                    AgentToken = NodeAgent.Token,
+                    InstancePollSeconds = 1,
+                    SwitchoverBudgetMilliseconds = 20_000,
+                }
+        );
+        var (old, next) = (fleet.Topology.Primary, fleet.Topology.Nodes[1]);
+        using var agent = await AgentBeside.StartAsync(fleet, 0);
+        using (await StreamAsync(fleet.Topology, old, creates: true))
+        {
+            await next.WaitUntilAsync(
+                "EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = 'ham4db_copy_barman')"
+            );
+        }
+        await WriteWalAsync(old, next, segments: 3);
+        var needed = await old.QueryAsync<string>(
+            "SELECT restart_lsn::text FROM pg_replication_slots WHERE slot_name = 'barman'",
+            Cancelled
+        );
+        await fleet.WaitForAsync("the agent has registered", async () =>
+            (await fleet.Store.Agents.ListAsync(Cancelled)).Count == 1
+        );
+
+        await fleet.SwitchOverAsync(fleet.Key(1));
+
+        await fleet.WaitForFollowersAsync(fleet.Key(1), 0);
+        await old.WaitUntilAsync($"({Names}) = 'ham4db_copy_barman'");
+        Assert.True(
+            await old.QueryAsync<bool>(
+                $"SELECT pg_wal_lsn_diff(restart_lsn, '{needed}') < 1000000 FROM pg_replication_slots",
+                Cancelled
+            )
+        );
+    }
+
+    [Fact]
     public async Task A_promoted_standby_has_the_WAL_that_an_absent_tool_and_an_absent_member_need()
     {
         await using var lab = await StartBoundedAsync("1GB");
