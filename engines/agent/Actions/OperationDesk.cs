@@ -10,7 +10,7 @@ namespace Ham4Db.Agent.Actions;
 
 /// <summary>
 /// Every operation of this agent, running and past, with the epoch, the fence and the state of the data folder:
-/// in memory and, before anything depends on it, on disk.
+/// in memory and, before anything depends on it, on disk. Only a fence and its undo go on without the disk.
 /// </summary>
 internal sealed class OperationDesk
 {
@@ -22,6 +22,7 @@ internal sealed class OperationDesk
     private StoredState _state;
     private Operation? _running;
     private string _runningRequest = "";
+    private bool _isStateUnsaved;
 
     /// <summary>Ends what a former agent left running, and marks it as interrupted.</summary>
     public OperationDesk(StateStore store, TimeProvider time)
@@ -168,7 +169,7 @@ internal sealed class OperationDesk
             }
             if (request.Epoch > _state.Epoch)
             {
-                Save(_state with { Epoch = request.Epoch });
+                Save(_state with { Epoch = request.Epoch }, IsUrgent(request.Action));
             }
             var operation = new Operation
             {
@@ -182,7 +183,7 @@ internal sealed class OperationDesk
             };
 
             // If the write fails, the operation never runs, so it must not block the others.
-            _store.SaveOperation(request.OperationId, new(JsonFormatter.Default.Format(operation), digest, 0, 0));
+            Save(operation, digest, workerPid: 0);
             _running = operation;
             _runningRequest = digest;
             return (null, null);
@@ -213,15 +214,7 @@ internal sealed class OperationDesk
         {
             if (_running?.OperationId == id)
             {
-                _store.SaveOperation(
-                    id,
-                    new(
-                        JsonFormatter.Default.Format(_running),
-                        _runningRequest,
-                        pid,
-                        pid > 0 ? ProcessTable.Find(pid)?.StartTicks ?? 0 : 0
-                    )
-                );
+                Save(_running, _runningRequest, pid);
             }
         }
     }
@@ -265,7 +258,7 @@ internal sealed class OperationDesk
     {
         lock (_lock)
         {
-            Save(_state with { WithdrawnOrder = order });
+            Save(_state with { WithdrawnOrder = order }, isUrgent: true);
         }
     }
 
@@ -275,7 +268,7 @@ internal sealed class OperationDesk
         {
             if (_state.HalfBuiltBy != id)
             {
-                Save(_state with { HalfBuiltBy = id });
+                Save(_state with { HalfBuiltBy = id }, isUrgent: false);
             }
         }
     }
@@ -287,7 +280,19 @@ internal sealed class OperationDesk
         {
             if (_state.FenceReason != reason)
             {
-                Save(_state with { FenceReason = reason });
+                Save(_state with { FenceReason = reason }, isUrgent: reason is not null);
+            }
+        }
+    }
+
+    /// <summary>Writes the state again if a full disk has kept it in memory only.</summary>
+    public void Flush()
+    {
+        lock (_lock)
+        {
+            if (_isStateUnsaved)
+            {
+                Save(_state, isUrgent: true);
             }
         }
     }
@@ -395,10 +400,33 @@ internal sealed class OperationDesk
         }
     }
 
-    private void Save(StoredState state)
+    // A full disk must neither leave a replaced primary running nor keep a switchover's write stop open.
+    private static bool IsUrgent(Protocol.Action action) => action is Protocol.Action.Fence or Protocol.Action.Resume;
+
+    private static bool TryWrite(System.Action write, bool isUrgent)
     {
-        _store.SaveState(state);
+        try
+        {
+            write();
+            return true;
+        }
+        catch (Exception e) when (isUrgent && e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private void Save(StoredState state, bool isUrgent)
+    {
+        _isStateUnsaved = !TryWrite(() => _store.SaveState(state), isUrgent);
         _state = state;
+    }
+
+    private void Save(Operation operation, string request, int workerPid)
+    {
+        var workerStart = workerPid > 0 ? ProcessTable.Find(workerPid)?.StartTicks ?? 0 : 0;
+        var stored = new StoredOperation(JsonFormatter.Default.Format(operation), request, workerPid, workerStart);
+        TryWrite(() => _store.SaveOperation(operation.OperationId, stored), IsUrgent(operation.Action));
     }
 
     // How long the caller waits and in whose name is no part of what is asked.

@@ -41,6 +41,7 @@ internal sealed class FenceGuard(
     /// <summary>One look, and what follows from it.</summary>
     internal async Task LookAsync(CancellationToken cancellationToken)
     {
+        desk.Flush();
         var fenced = desk.State.FenceReason is not null;
         var watchesContacts = options.Fencing.Enabled && !lease.State.IsOffered;
         if ((!watchesContacts && !fenced) || !process.Read().Process.Alive)

@@ -10,6 +10,9 @@ namespace Ham4Db.Core.Analysis;
 /// </summary>
 static class DecisionTable
 {
+    const string StaleData =
+        "The primary has restarted with stale data: its replicas have transactions that it lost, and new writes reuse their positions. Fail over to a replica.";
+
     /// <summary>For instances outside a group.</summary>
     public static readonly IReadOnlyList<DecisionRow> Rows =
     [
@@ -46,6 +49,13 @@ static class DecisionTable
             "OutdatedMaster",
             i => i.IsReverted && i.IsInCharge && i.Valid > 0,
             "The primary has restarted as a replica, with data from before its promotion. Fail over to one of its replicas.",
+            RecoverPrimary
+        ),
+        new(
+            OutdatedPrimary,
+            "OutdatedMaster",
+            i => i.IsInCharge && i.IsOutdated && i.HasHeir && i.Snapshot.Condition?.State == ServerState.Fenced,
+            StaleData,
             RecoverPrimary
         ),
         new(
@@ -126,6 +136,7 @@ static class DecisionTable
                 && i.HasCondition
                 && i.Seen
                 && i.WaitsSemiSync
+                && !i.IsOutdated
                 && i.Snapshot.SemiSync.ConnectedReplicas == 0,
             "The primary has no synchronous standby: its commits wait for one, or, if most_available_sync is on, succeed without being replicated.",
             Detect
@@ -148,7 +159,7 @@ static class DecisionTable
             OutdatedPrimary,
             "OutdatedMaster",
             i => i.IsPrimary && i.IsInCharge && i.Seen && i.IsOutdated && i.HasHeir,
-            "The primary has restarted with stale data: its replicas have transactions that it lost, and new writes reuse their positions. Fail over to a replica.",
+            StaleData,
             RecoverPrimary
         ),
         new(

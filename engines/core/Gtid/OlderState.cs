@@ -58,11 +58,13 @@ public static class OlderState
             && now.StartedAt != failed.StartedAt
             && failed.Sent > now.StartPosition.Position + (long)ShutdownRecord;
 
-        // The replicas of a writable primary can have transactions that it is still committing.
+        // The replicas of a writable primary can have transactions that it is still committing. One that no longer
+        // responds may have become writable after its snapshot.
+        var isClosed = primary.IsLastCheckValid && now.IsReadOnly;
         return primary.LostAtRestart.Length > 0
-            || (now.IsReadOnly && Lost(now, replicas.SelectMany(SetsOf)).Length > 0)
+            || (isClosed && Lost(now, replicas.SelectMany(SetsOf)).Length > 0)
             || replicas.Exists(replica => IsBehind(now, replica, startedBehind && IsCutOff(replica)))
-            || replicas.Exists(replica => HasMoreThanFenced(now, replica));
+            || (isClosed && replicas.Exists(replica => HasMoreThanFenced(now, replica)));
 
         static bool IsCutOff(InstanceSnapshot replica) =>
             replica.Replication?.Receiver == ReplicationThreadState.Stopped;

@@ -86,11 +86,13 @@ sealed class FailoverContext
     public bool IsOverwritten(ClusterMember member) =>
         Policy.Overwritten.Contains(member.Key) || (_isOldOutdated && OlderState.IsOverwritten(member.Snapshot));
 
-    /// <summary>Replicas that need another source: those of the old primary, and those whose own source is lost too.</summary>
+    /// <summary>Replicas that need another source: those of the old primary, those whose own source is lost too, and those at a site that becomes active.</summary>
     public IReadOnlyList<ClusterMember> Orphans =>
         _orphans ??= [
             .. Tree.Where(m =>
-                IsDirect(m) || (Kind == RecoveryKind.DeadPrimary && Topology.SourceOf(m.Key)?.IsLastCheckValid == false)
+                IsDirect(m)
+                || (ChangesSite && m.FindSite() == Site)
+                || (Kind == RecoveryKind.DeadPrimary && Topology.SourceOf(m.Key)?.IsLastCheckValid == false)
             ),
         ];
 

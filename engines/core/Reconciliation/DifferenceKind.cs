@@ -45,6 +45,6 @@ public enum DifferenceKind
     /// <summary>A replica follows another site although it is not the leader of its own, or a leader does not follow the primary.</summary>
     WrongSource,
 
-    /// <summary>A replica at a standby site has lost its source.</summary>
+    /// <summary>A replica at a standby site has lost its source, and becomes the leader.</summary>
     LostLeader,
 }

@@ -30,12 +30,12 @@ internal static class PlacementDifferences
 
         if (FindSource(topology, replica) is { } wanted)
         {
-            var isLost = StandbyLeader.IsLost(topology, source);
-            var isReady =
-                isLost || wanted is { IsLastCheckValid: true, Snapshot.Replication: null or { IsRunning: true } };
+            // Followers move after the new leader, because each move waits until the leader has caught up with them.
+            var becomesLeader = StandbyLeader.IsLost(topology, source) && wanted.Key == topology.Primary!.Key;
+            var isReady = wanted is { IsLastCheckValid: true, Snapshot.Replication: null or { IsRunning: true } };
             yield return new(
                 replica.Key,
-                isLost ? DifferenceKind.LostLeader : DifferenceKind.WrongSource,
+                becomesLeader ? DifferenceKind.LostLeader : DifferenceKind.WrongSource,
                 $"{replica.Key} replicates from {source.Key}, and its site requires {wanted.Key}.",
                 isReady ? "" : $"{wanted.Key} does not replicate."
             );

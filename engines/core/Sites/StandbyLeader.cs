@@ -1,5 +1,6 @@
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Reconciliation;
 
 namespace Ham4Db.Core.Sites;
 
@@ -14,10 +15,13 @@ public static class StandbyLeader
                 server is { IsDemoted: false, IsRebuilding: false, Snapshot.Replication.IsDetached: false }
             )
             .Where(server => !IsLost(topology, server))
-            .OrderByDescending(server => FollowsAnotherSite(topology, server))
+            // A site switch promotes the leader.
+            .OrderByDescending(MayBePromoted)
+            .ThenByDescending(server => FollowsAnotherSite(topology, server))
             // The leader keeps its role, because a change of leader interrupts the replication of the whole site.
             .ThenByDescending(server => topology.DescendantsOf(server.Key).Count)
             .ThenBy(server => server.Snapshot.Replication!.DelaySeconds > 0 || !server.Snapshot.LogReplicaUpdates)
+            .ThenByDescending(server => MemberDifferences.IsStarted(server.Snapshot.Replication!))
             .ThenBy(server => server.PromotionRule)
             .ThenByDescending(server => server.FindPriority())
             .ThenBy(server => server.Key)
@@ -32,6 +36,13 @@ public static class StandbyLeader
             || replicas.Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true });
         return !isHeard && !(MemberHealth.IsExcused(server) && replicas.Count > 0);
     }
+
+    private static bool MayBePromoted(ClusterMember server) =>
+        server
+            is {
+                PromotionRule: not PromotionRule.MustNot,
+                Snapshot: { LogReplicaUpdates: true, Replication.DelaySeconds: 0 }
+            };
 
     private static bool FollowsAnotherSite(ClusterTopology topology, ClusterMember server) =>
         topology.SourceOf(server.Key) is { } source && !source.SharesSiteWith(server);

@@ -28,6 +28,10 @@ internal sealed partial class OpenGaussSession
                 return;
             }
         }
+        else if (look.WhyNot(key, instance) is { IsRestarting: false } silence)
+        {
+            throw new InstanceUnreachableException(silence);
+        }
 
         // The reported mode is not consulted, because a standby that has restarted does not report its lock.
         if (instance.CanSetConnectionMode && instance.Receiver is null && !_isPinned)

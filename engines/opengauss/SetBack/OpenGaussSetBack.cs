@@ -144,7 +144,7 @@ internal sealed class OpenGaussSetBack(
     private bool FollowsAnother(InstanceKey key, Instance instance, InstanceKey source) =>
         instance is { Receiver: not null, State: State.Normal } && !look.Follows(key, instance, source);
 
-    // That a program could not start it is no more than a sign that it cannot. That the agent refused, as when it works for another manager, is none.
+    // A start also fails on a full disk, so it shows no divergence. It is retried, unless a rebuild is allowed anyway.
     private async Task<bool> FollowsAsItIsAsync(
         InstanceKey key,
         InstanceKey source,
@@ -162,7 +162,8 @@ internal sealed class OpenGaussSetBack(
                 cancellationToken
             );
         }
-        catch (InstanceOperationException exception) when (exception.InnerException is not RpcException)
+        catch (InstanceOperationException exception)
+            when (options.RebuildsOldPrimary && exception.InnerException is not RpcException)
         {
             return false;
         }

@@ -152,6 +152,9 @@ public sealed class TopologyReader(
                     UsesPseudoGtid = snapshot.UsesPseudoGtid || member.Snapshot.UsesPseudoGtid,
                     ScheduledEvents = KnownEvent.Merge(member.Snapshot.ScheduledEvents, snapshot.ScheduledEvents),
                     ServerNumber = OwnNumber(member.Snapshot, snapshot),
+                    Replicas = IsFencedPrimary(member.Snapshot, snapshot)
+                        ? member.Snapshot.Replicas
+                        : snapshot.Replicas,
                     SemiSync = IsFencedPrimary(member.Snapshot, snapshot)
                         ? member.Snapshot.SemiSync
                         : snapshot.SemiSync,
@@ -196,7 +199,7 @@ public sealed class TopologyReader(
                 IsSilent = outcome.Failure.Kind is ProbeFailureKind.Timeout or ProbeFailureKind.UnknownHost,
             };
 
-    // A fenced openGauss is down and shows no settings, but whether its commits waited still decides what is lost.
+    // A fenced openGauss is down and shows no settings, but its standbys and whether its commits waited still decide what is lost.
     private static bool IsFencedPrimary(InstanceSnapshot before, InstanceSnapshot now) =>
         !before.IsReplica && now is { Condition.State: ServerState.Fenced, SemiSync.SourceEnabled: false };
 

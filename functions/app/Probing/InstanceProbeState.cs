@@ -64,6 +64,9 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>When it last failed to reconnect on request, which may have left its receiver stopped.</summary>
     public DateTimeOffset? ReconnectFailedAt { get; set; }
 
+    /// <summary>When a request to stop its receiver may last have been on its way.</summary>
+    public DateTimeOffset? StopPendingAt { get; set; }
+
     /// <summary>When the present trouble began: the first question that went unanswered was asked (UTC).</summary>
     public DateTimeOffset? TroubleSince { get; private set; }
 

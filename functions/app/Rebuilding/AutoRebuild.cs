@@ -1,4 +1,6 @@
+using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery;
@@ -8,10 +10,14 @@ using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Rebuilding;
 
-/// <summary>Opens the rebuild of a former primary that has diverged. A protected cluster retries with a backoff, and any other tries once.</summary>
+/// <summary>
+/// Opens the rebuild of a member that only a new copy brings back. A protected cluster retries with a backoff. Any
+/// other tries once, and only for a former primary.
+/// </summary>
 public sealed partial class AutoRebuild(
     FleetStore store,
     TopologyReader reader,
+    EngineRegistry engines,
     RebuildPlanning planning,
     Ham4DbOptions options,
     TimeProvider time,
@@ -23,7 +29,10 @@ public sealed partial class AutoRebuild(
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
 
-    /// <summary>The members that have diverged, that the policy covers, and that no operator has taken over.</summary>
+    // A replica has no demotion from which its attempts could be counted.
+    private static readonly TimeSpan ReplicaPeriod = TimeSpan.FromDays(1);
+
+    /// <summary>The members that have diverged or may be refused, that the policy covers, and that no operator has taken over.</summary>
     public static IEnumerable<ClusterMember> FindDue(
         ClusterState state,
         ClusterTopology topology,
@@ -31,21 +40,16 @@ public sealed partial class AutoRebuild(
         DateTimeOffset now
     )
     {
-        if (state.AreRecoveriesDisabled || state.Demoted.Count == 0)
+        if (state.AreRecoveriesDisabled)
         {
             return [];
         }
 
-        var isChosen = ClusterNames.Of(options, topology).AreChosenBy(options.AutoRebuildClusterFilters);
-        return state
-            .Demoted.Where(d => d.ApprovalUid.Length == 0 && (d.AwaitsDecision || d.Key.Engine == DatabaseEngine.MySql))
-            .Where(d => (isChosen && !d.WasRebuildTried) || (d.IsRebuiltAutomatically() && MayTry(state, d, now)))
-            .Select(d => topology.Members.GetValueOrDefault(d.Key))
-            .OfType<ClusterMember>()
-            .Where(member =>
-                member
-                    is { IsDiverged: true, InMaintenance: false, Downtime: null or { Reason: Downtime.LostInRecovery } }
-            );
+        return RefusedReplicas
+            .FindSuspects(topology)
+            .Where(replica => MayTry(state, replica.Key, now - ReplicaPeriod, now))
+            .Concat(state.Demoted.Count > 0 ? FindDiverged(state, topology, options, now) : [])
+            .Where(member => member is { InMaintenance: false, Downtime: null or { Reason: Downtime.LostInRecovery } });
     }
 
     /// <summary>Plans and opens the rebuild. The cluster's monitor then starts it.</summary>
@@ -71,6 +75,11 @@ public sealed partial class AutoRebuild(
         var topology = await reader.ReadAsync(id.ClusterId, context.CancellationToken);
         foreach (var member in FindDue(state, topology, options, time.GetUtcNow()))
         {
+            if (!member.IsDemoted && !await IsRefusedAsync(topology, member, context.CancellationToken))
+            {
+                continue;
+            }
+
             var (plan, record) = await planning.PlanAsync(
                 id.ClusterId,
                 new(member.Key, RebuildMode.Rebuild, IsConfirmed: true),
@@ -85,13 +94,52 @@ public sealed partial class AutoRebuild(
         return null;
     }
 
-    // An operator who has canceled a rebuild has taken the server over. Each installation keeps a data directory.
-    private static bool MayTry(ClusterState state, DemotedInstance demoted, DateTimeOffset now)
+    private static IEnumerable<ClusterMember> FindDiverged(
+        ClusterState state,
+        ClusterTopology topology,
+        Ham4DbOptions options,
+        DateTimeOffset now
+    )
     {
-        var tried = state.Rebuilds.Where(r => r.Request.Instance == demoted.Key && r.StartedAt >= demoted.At).ToList();
+        var isChosen = ClusterNames.Of(options, topology).AreChosenBy(options.AutoRebuildClusterFilters);
+        return state
+            .Demoted.Where(d => d.ApprovalUid.Length == 0 && (d.AwaitsDecision || d.Key.Engine == DatabaseEngine.MySql))
+            .Where(d =>
+                (isChosen && !d.WasRebuildTried) || (d.IsRebuiltAutomatically() && MayTry(state, d.Key, d.At, now))
+            )
+            .Select(d => topology.Members.GetValueOrDefault(d.Key))
+            .OfType<ClusterMember>()
+            .Where(member => member.IsDiverged);
+    }
+
+    // An operator who has canceled a rebuild has taken the server over. Each installation keeps a data directory.
+    private static bool MayTry(ClusterState state, InstanceKey key, DateTimeOffset since, DateTimeOffset now)
+    {
+        var tried = state.Rebuilds.Where(r => r.Request.Instance == key && r.StartedAt >= since).ToList();
         var pause = BackOff.After((2 * tried.Count) - 1, FirstPause, LongestPause);
         return tried.Count(r => r.MayBeInstalled) < MostInstallations
             && tried.TrueForAll(r => r.CanceledBy is null && now - r.StartedAt >= pause);
+    }
+
+    private async Task<bool> IsRefusedAsync(
+        ClusterTopology topology,
+        ClusterMember suspect,
+        CancellationToken cancellationToken
+    )
+    {
+        var source = topology.SourceOf(suspect.Key)!.Key;
+        try
+        {
+            await using var session = await engines
+                .For(source)
+                .OpenUncheckedAsync(source, ProbeTimeouts.Patient, cancellationToken);
+            return RefusedReplicas.IsRefused(suspect, await session.ReadOldestWalAsync(cancellationToken));
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            // The monitor asks again.
+            return false;
+        }
     }
 
     [LoggerMessage(

@@ -177,8 +177,7 @@ public sealed class RebuildStep(
     )
     {
         var key = rebuild.Request.Instance;
-        var requested = key.Engine == DatabaseEngine.OpenGauss ? Replacement.Requested : Replacement.KeepsTables;
-        var replacement = rebuild.Actor == RecoveryRequest.AutomaticActor ? Replacement.Automatic : requested;
+        var replacement = await FindReplacementAsync(clusterId, rebuild, cancellationToken);
         var export = await lost.ExportAsync(clusterId, key, rebuild.Uid, replacement, cancellationToken);
         if (export is null)
         {
@@ -199,6 +198,23 @@ public sealed class RebuildStep(
             {
                 MayBeInstalled = true,
             };
+    }
+
+    // After an incomplete export the old data directory is kept, so a protected cluster need not wait for an operator.
+    private async Task<Replacement> FindReplacementAsync(
+        string clusterId,
+        RebuildRecord rebuild,
+        CancellationToken cancellationToken
+    )
+    {
+        var isAutomatic = rebuild.Actor == RecoveryRequest.AutomaticActor;
+        if (rebuild.Request.Instance.Engine == DatabaseEngine.OpenGauss)
+        {
+            return isAutomatic ? Replacement.Automatic : Replacement.Requested;
+        }
+
+        var state = await store.States.GetAsync(clusterId, cancellationToken);
+        return isAutomatic && state.Term is not { IsProtected: true } ? Replacement.Automatic : Replacement.KeepsTables;
     }
 
     private async Task<RebuildRecord> InstallAsync(

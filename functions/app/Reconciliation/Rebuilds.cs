@@ -19,6 +19,13 @@ public sealed class Rebuilds(
     private static readonly TimeSpan PlanAgain = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PlanAfterChange = TimeSpan.FromSeconds(1);
 
+    // The reconciler first tries to move a refused replica, which is much cheaper than a copy.
+    private static readonly TimeSpan RefusalPatience = TimeSpan.FromSeconds(10);
+
+    // A standby that cannot connect stays a suspect for as long as that lasts.
+    private static readonly TimeSpan SuspectAgain = TimeSpan.FromMinutes(1);
+
+    private Dictionary<InstanceKey, long> _dueSince = [];
     private string _plannedFor = "";
 
     /// <summary>Runs after each evaluation of the cluster.</summary>
@@ -36,7 +43,7 @@ public sealed class Rebuilds(
                 cancellationToken
             );
         }
-        var due = AutoRebuild.FindDue(state, topology, options, time.GetUtcNow()).Select(member => member.Key).ToList();
+        var due = FindDue(topology);
         if (due.Count == 0)
         {
             return;
@@ -45,16 +52,29 @@ public sealed class Rebuilds(
         if (!everywhere.AreRecoveriesDisabled && !ObserveOnly.Applies(options, topology))
         {
             // What refused the last plan may have ended with another rebuild or a recovery, and commits may be waiting.
-            var situation = $"{state.Epoch} {state.Demoted.Count} {string.Join(' ', due)}";
+            var situation = $"{state.Epoch} {state.Demoted.Count} {string.Join(' ', due.Select(m => m.Key))}";
+            var again = due.Exists(member => member.IsDemoted) ? PlanAgain : SuspectAgain;
             var isStarted = await starts.StartAsync(
                 $"auto-rebuild:{new DurableKey(cluster.Id, state.Generation)}",
                 DurableNames.AutoRebuild,
                 cluster.Id,
                 client,
                 cancellationToken,
-                situation == _plannedFor ? PlanAgain : PlanAfterChange
+                situation == _plannedFor ? again : PlanAfterChange
             );
             _plannedFor = isStarted ? situation : _plannedFor;
         }
+    }
+
+    private List<ClusterMember> FindDue(ClusterTopology topology)
+    {
+        var due = AutoRebuild.FindDue(cluster.State, topology, options, time.GetUtcNow()).ToList();
+        if (due.Count + _dueSince.Count > 0)
+        {
+            _dueSince = due.DistinctBy(m => m.Key)
+                .ToDictionary(m => m.Key, m => _dueSince.GetValueOrDefault(m.Key, time.GetTimestamp()));
+        }
+
+        return due.FindAll(member => member.IsDemoted || time.GetElapsedTime(_dueSince[member.Key]) >= RefusalPatience);
     }
 }

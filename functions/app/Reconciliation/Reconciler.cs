@@ -41,7 +41,8 @@ public sealed class Reconciler(
     // A replica that connects between two probes of one round looks as if its source did not know it.
     private static readonly TimeSpan SecondLook = TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan LateStop = TimeSpan.FromMinutes(1);
+    // After a partition, TCP sends a request again within two minutes.
+    private static readonly TimeSpan LateStop = TimeSpan.FromMinutes(2);
 
     private readonly RepairSchedule _schedule = new(time);
     private DateTimeOffset? _withdrawnFor;
@@ -124,12 +125,20 @@ public sealed class Reconciler(
             };
     }
 
-    // A reconnect is a stop and a start. If it failed, a stopped receiver is Ham4Db's doing and not an operator's.
+    // A stop that got no answer can still arrive. A stopped receiver is then Ham4Db's doing and not an operator's.
     private DesiredState MarkInterrupted(ClusterTopology topology)
     {
         var desired = topology.Desired;
+        foreach (var entry in desired.Members.Where(entry => entry.WasInterrupted))
+        {
+            if (cluster.Instances.GetValueOrDefault(entry.Key) is { Member.IsSilent: true } silent)
+            {
+                silent.StopPendingAt = time.GetSteadyNow();
+            }
+        }
+
         var stopped = cluster
-            .Instances.Values.Where(instance => time.GetSteadyNow() - instance.ReconnectFailedAt < LateStop)
+            .Instances.Values.Where(instance => time.GetSteadyNow() - instance.StopPendingAt < LateStop)
             .Where(instance => instance.Member.Snapshot.Replication?.Receiver == ReplicationThreadState.Stopped)
             .Select(instance => instance.Key)
             .Where(key => desired.Find(key) is { WasInterrupted: false })

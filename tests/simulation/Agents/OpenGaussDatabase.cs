@@ -225,6 +225,7 @@ internal sealed class OpenGaussDatabase(OpenGaussServer server, AgentOptions opt
         if (_server.Phase == ServerPhase.Down && role != Role.Unknown)
         {
             _server.StartsAsStandby = role != Role.Primary;
+            _server.IsGrantedAtStart = role == Role.Primary;
         }
 
         return StartAsync(cancellationToken);

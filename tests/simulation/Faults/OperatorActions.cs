@@ -107,7 +107,13 @@ internal sealed class OperatorActions(Site site)
     {
         var (server, instance) = (blow.Server, $"instances/{blow.Server.Key()}");
         TakenOut.Add(server);
-        await RequestAsync(blow, $"detaches {server}", $"{instance}/detach-replica", "{}");
+        var isDone = await RequestAsync(blow, $"detaches {server}", $"{instance}/detach-replica", "{}");
+        if (!isDone)
+        {
+            // A manager that restarts completes the request, and the operator then has to reattach the replica.
+            await World.Scheduler.UntilAsync(IsDetached, RequestTimeout);
+        }
+
         await World.Scheduler.DelayAsync(blow.Fault.Duration);
         for (var attempt = 0; attempt < ReattachAttempts && IsDetached(); attempt++)
         {

@@ -18,6 +18,9 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
     /// <summary>The mode of its next start. Without another order it is the role that it had last.</summary>
     public bool StartsAsStandby { get; set; }
 
+    /// <summary>Its agent starts it as the primary on a manager's order, which grants it writes.</summary>
+    public bool IsGrantedAtStart { get; set; }
+
     /// <summary>prohibit_connection, which survives a restart.</summary>
     public bool IsLockedOut { get; private set; }
 
@@ -91,6 +94,17 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
         IsStandby = StartsAsStandby;
         ReportsLock = false;
         NeedsBuild = false;
+    }
+
+    protected override void OnStarted()
+    {
+        base.OnStarted();
+        if (IsGrantedAtStart && !IsStandby)
+        {
+            BeginReign();
+        }
+
+        IsGrantedAtStart = false;
     }
 
     protected override void OnTick()

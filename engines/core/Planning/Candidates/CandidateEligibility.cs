@@ -40,7 +40,9 @@ static class CandidateEligibility
         {
             return (ExclusionCause.Maintenance, "It is under maintenance.");
         }
-        if (WhyNotInItsCondition(snapshot.Condition) is { } condition)
+        // An openGauss primary with stale data refuses the very standby that has what it lost.
+        var isHeir = context.Old.LostAtRestart is { Length: > 0 } lost && lost == replication.RetrievedGtidSet;
+        if (WhyNotInItsCondition(snapshot.Condition, isHeir) is { } condition)
         {
             return (ExclusionCause.ServerState, condition);
         }
@@ -133,12 +135,13 @@ static class CandidateEligibility
         $"The designated instance {member.Key} must be directly replicating from the primary {context.Old.Key}.";
 
     // A cascade standby changes places with its standby first; what a server does not say plainly is not taken for well.
-    static string? WhyNotInItsCondition(ServerCondition? condition) =>
+    static string? WhyNotInItsCondition(ServerCondition? condition, bool isHeir) =>
         condition switch
         {
             null => null,
             { IsCascade: true } => "It is a cascade standby: only standbys are promoted.",
             { State: ServerState.Normal or ServerState.Disconnected } => null,
+            { State: ServerState.NeedsRepair } when isHeir => null,
             { State: ServerState.Unknown } => $"Its reported state is not understood: {condition.Words}.",
             _ => $"Its state is: {condition.Words}.",
         };

@@ -96,9 +96,10 @@ static class LossEstimate
         var old = context.Old;
         var waits = ClusterTopology.CommitsWait(old.Snapshot) && old.Snapshot.GroupName.Length == 0;
 
-        // A restart has reset a protected primary's list of replicas, and on MySQL and MariaDB its settings too.
+        // A restart has reset the primary's list of replicas, and on MySQL and MariaDB its settings too.
         var hasForgotten =
-            context.IsOldProtectedAndStale || (!waits && old is { HoldsProtectedTerm: true, RestartedReadOnly: true });
+            context.IsOldProtectedAndStale
+            || (waits ? old.LostAtRestart.Length > 0 : old is { HoldsProtectedTerm: true, RestartedReadOnly: true });
         if (hasForgotten && context.LocalReplicas.FirstOrDefault(member => !member.IsLastCheckValid) is { } absent)
         {
             return $"{absent.Key}, which may hold the only copy of a commit of {old.Key}, cannot be reached";

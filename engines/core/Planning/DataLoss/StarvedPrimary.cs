@@ -4,7 +4,7 @@ using Ham4Db.Core.Model;
 namespace Ham4Db.Core.Planning;
 
 /// <summary>
-/// A protected primary that had no replica at its last check. WAL positions and MariaDB's GTIDs include commits that
+/// A primary whose commits waited and that had no replica at its last check. WAL positions and MariaDB's GTIDs include commits that
 /// still wait, so its position overstates what it has acknowledged.
 /// </summary>
 static class StarvedPrimary
@@ -15,6 +15,12 @@ static class StarvedPrimary
     /// <summary>The part of the old primary's transactions that its successor must have, besides those of the replicas.</summary>
     public static GtidSet FindAcknowledged(FailoverContext context, GtidSet logged)
     {
+        // Its new WAL reuses the positions of what it lost. A standby that has acknowledged any of it speaks for itself.
+        if (logged is WalSet && context.Old.LostAtRestart.Length > 0 && AlwaysWaits(context.Old.Snapshot))
+        {
+            return GtidSet.Empty(logged.Kind);
+        }
+
         if (!IsStarved(context) || !context.LocalReplicas.All(replica => HasKeptAll(replica, context.Old)))
         {
             return logged;
@@ -26,6 +32,9 @@ static class StarvedPrimary
             ? inherited
             : logged;
     }
+
+    static bool AlwaysWaits(InstanceSnapshot primary) =>
+        ClusterTopology.CommitsWait(primary) && !primary.SemiSync.GoesOnAlone;
 
     static bool IsStarved(FailoverContext context) =>
         context is { Kind: RecoveryKind.DeadPrimary, Old.HoldsProtectedTerm: true }

@@ -40,7 +40,10 @@ internal static class UnfinishedTransitions
         var stopped = FindOpen(steps, StopsReplica, StartsReplica).Where(key => key != outcome.Successor);
         if (outcome.IsSuccessful)
         {
-            var leftBehind = outcome.Plan?.LostReplicas.Select(lost => lost.Instance) ?? [];
+            // A protected cluster brings back every member, so none stays stopped for an operator.
+            var leftBehind = closed.Term is { IsProtected: true }
+                ? []
+                : outcome.Plan?.LostReplicas.Select(lost => lost.Instance) ?? [];
             return Interrupt(closed, stopped.Except(leftBehind)) with { Unsettled = null };
         }
 

@@ -19,6 +19,7 @@ public sealed class OldPrimaryFence(
 )
 {
     private static readonly TimeSpan FormerPrimaryTimeout = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Fences a primary that answers.</summary>
     public async Task<StepResult> FenceLivingAsync(
@@ -41,6 +42,17 @@ public sealed class OldPrimaryFence(
             );
         }
     }
+
+    /// <summary>Has its agent stop a primary that answers, on an engine whose fence does that.</summary>
+    public Task<StepResult> StopLivingAsync(EpochTicket ticket, InstanceKey key, CancellationToken cancellationToken) =>
+        RequestAsync(
+            ticket,
+            key,
+            $"Stop {key}, and prevent it from starting as a primary.",
+            isDown: false,
+            StopTimeout,
+            cancellationToken
+        );
 
     /// <summary>Sends a fence request to a primary that does not answer.</summary>
     /// <param name="ticket">The recovery.</param>

@@ -63,6 +63,7 @@ public sealed class OldPrimaryReturn(
         // A login takes longer than a ping, so a short timeout proves nothing about a server that may be back.
         var mayBeBack =
             answer.Failure?.Kind == ProbeFailureKind.Timeout
+            && timeout < ProbeTimeouts.Patient
             && (request.Outage is { IsProcessDown: true } || await HasRespondedAsync(request, cancellationToken));
         return mayBeBack ? await engines.For(old).PingAsync(old, ProbeTimeouts.Patient, cancellationToken) : answer;
     }

@@ -101,10 +101,11 @@ public sealed class UndoFailover(
             if (hasResumed)
             {
                 // The fence waited in the suspended server's socket, and may have taken effect after the probe.
-                topology = await reader.ProbeAsync(
+                var responding = topology.Members.Values.Where(m => m.IsLastCheckValid).Select(m => m.Key);
+                topology = await reader.LookAsync(
                     input.Ticket.ClusterId,
+                    responding.Append(old),
                     ProbeTimeouts.Patient,
-                    dead: null,
                     cancellationToken
                 );
             }

@@ -9,7 +9,7 @@ public enum Replacement
     /// <summary>An operator asked to overwrite the data.</summary>
     Requested,
 
-    /// <summary>An operator asked for a change that leaves the tables on the host.</summary>
+    /// <summary>The change leaves the tables on the host, and an operator or the protection of the cluster asks for it.</summary>
     KeepsTables,
 
     /// <summary>An operator accepts that nothing may be saved.</summary>

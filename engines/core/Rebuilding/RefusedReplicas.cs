@@ -1,0 +1,54 @@
+using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Reconciliation;
+
+namespace Ham4Db.Core.Rebuilding;
+
+/// <summary>
+/// The replicas of a protected cluster that cannot follow their source with the data that they have: the source has
+/// removed the log that they need, or their own has diverged. Only a new copy brings them back. Pure.
+/// </summary>
+public static class RefusedReplicas
+{
+    /// <summary>The replicas that may be refused. <see cref="IsRefused"/> decides.</summary>
+    public static IEnumerable<ClusterMember> FindSuspects(ClusterTopology topology)
+    {
+        // A primary that has lost transactions refuses the very replicas that still have them.
+        if (
+            RebuildRules.WorkingPrimary(topology) is not { HoldsProtectedTerm: true } primary
+            || !topology.ReplicasOf(primary.Key).Any(IsStreaming)
+            || OlderState.IsSeen(primary, topology.ReplicasOf(primary.Key))
+        )
+        {
+            return [];
+        }
+
+        return topology
+            .DescendantsOf(primary.Key)
+            .Where(replica => replica is { IsLastCheckValid: true, IsDemoted: false } && MayBeRefused(replica))
+            .Where(replica => topology.SourceOf(replica.Key) is { IsLastCheckValid: true, IsDemoted: false });
+    }
+
+    /// <summary>Whether a suspect is refused. A PostgreSQL standby does not report why it cannot connect.</summary>
+    /// <param name="suspect">The replica.</param>
+    /// <param name="oldestWal">The position at which its source's WAL begins; null if that is unknown.</param>
+    public static bool IsRefused(ClusterMember suspect, long? oldestWal)
+    {
+        var channel = suspect.Snapshot.Replication!;
+        var needed = Math.Max(channel.Read.Position, channel.Executed.Position);
+        return !channel.UsesWal
+            || suspect.ErrantGtidSet is { Length: > 0 }
+            || (needed < oldestWal && !channel.UsesArchive);
+    }
+
+    private static bool IsStreaming(ClusterMember replica) =>
+        replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true };
+
+    // A delayed replica is kept for its old data. A standby reports a received position once it has replayed its WAL.
+    private static bool MayBeRefused(ClusterMember replica) =>
+        replica.Snapshot.Replication is { DelaySeconds: 0, Applier: ReplicationThreadState.Running } channel
+        && (
+            MemberDifferences.IsRefused(channel)
+            || channel is { UsesWal: true, Receiver: ReplicationThreadState.Other, Read.IsEmpty: false }
+        );
+}
