@@ -8,4 +8,7 @@ public sealed record OwnTransactions(long? Commits, bool AreBeforeRestart, strin
 {
     /// <summary>Somebody has decided beforehand that whatever it alone has may be discarded.</summary>
     public bool AreExpendable { get; init; }
+
+    /// <summary>Its log reaches the point at which its successor took over, so it has not come back with older data.</summary>
+    public bool ReachesFork { get; init; }
 }

@@ -4,7 +4,7 @@ using Ham4Db.Core.Reconciliation;
 namespace Ham4Db.Core.Protection;
 
 /// <summary>The second condition: every commit waits for a replica and never stops waiting, whichever server is the primary.</summary>
-internal static class CommitLacks
+public static class CommitLacks
 {
     // MySQL has no infinite timeout. Its highest is 49 days.
     private static readonly long ShortestTimeout = (long)TimeSpan.FromDays(30).TotalMilliseconds;
@@ -23,7 +23,11 @@ internal static class CommitLacks
     // commits too, and the replica that has them discards its relay log if it crashes as well.
     private static readonly SettingRisk Truncation = new("init_rpl_role", "SLAVE", "", "init_rpl_role=MASTER");
 
-    public static IEnumerable<ProtectionLack> Of(ProtectionFacts facts) =>
+    /// <summary>Whether a server's settings let it keep every commit in a crash.</summary>
+    public static bool SurvivesCrash(InstanceSnapshot server) =>
+        !OfDurability(server).Any() && !server.SemiSync.SkipsStandbys;
+
+    internal static IEnumerable<ProtectionLack> Of(ProtectionFacts facts) =>
         OfPrimary(facts.Topology, facts.Candidate)
             .Concat(OfPolicy(facts.Topology))
             .Concat(facts.Reachable.SelectMany(server => OfWaiting(server.Snapshot, facts.SetupOf(server.Key))))

@@ -38,13 +38,15 @@ public static class RebuildRules
         {
             yield break;
         }
+        // The followers of a refused replica receive nothing from it.
         if (
-            topology
+            !RefusedReplicas.FindSuspects(topology).Any(suspect => suspect.Key == key)
+            && topology
                 .ReplicasOf(key)
                 .FirstOrDefault(replica =>
                     !member.IsDemoted || replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }
-                ) is
-            { } follower
+                )
+                is { } follower
         )
         {
             yield return $"{follower.Key} replicates from {key}. Relocate it first.";

@@ -60,7 +60,10 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
             && (end.Timeline, end.Position) == (own.Timeline, fork)
         )
         {
-            return new OwnTransactions(0, AreBeforeRestart: true, "the new primary has all of its WAL");
+            return new OwnTransactions(0, AreBeforeRestart: true, "the new primary has all of its WAL")
+            {
+                ReachesFork = true,
+            };
         }
         var part = await Client.ReadLogAsync(AgentOf(old.Key), own.Timeline, fork, ReadTime, cancellationToken);
         var place = $"beyond {WalSet.Position(fork)} of timeline {own.Timeline}";
@@ -75,7 +78,10 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
         }
         if (part.Commits == 0)
         {
-            return new OwnTransactions(0, AreBeforeRestart: true, $"it has no transaction {place}");
+            return new OwnTransactions(0, AreBeforeRestart: true, $"it has no transaction {place}")
+            {
+                ReachesFork = !order.StartedBehind && part.End > fork,
+            };
         }
         var since =
             part.CommitsSinceStart > 0

@@ -226,6 +226,14 @@ public sealed partial class ClusterEntity(
                 );
             }
 
+            if (demoted is not null && report.RulesOutLoss)
+            {
+                state = await AmendAsync(state, demoted.RecoveryUid, r =>
+                    DemotionTransitions.RuleOutLoss(r, report.Key)
+                );
+                state = RecoveryGate.Reconsider(state, options);
+            }
+
             return DemotionTransitions.ReportRejoin(state, report);
         });
 

@@ -178,6 +178,21 @@ public static class RecoveryGate
         return isLossless ? BackOff.After(count, FirstPause, LongestPause) : null;
     }
 
+    /// <summary>Replaces the wait for an acknowledgment by a pause, if the latest recovery has turned out to be lossless.</summary>
+    public static ClusterState Reconsider(ClusterState state, Ham4DbOptions options)
+    {
+        if (state.LastRecovery is not { } last)
+        {
+            return state;
+        }
+
+        var others = state with { RecentRecoveries = [.. state.RecentRecoveries.Where(r => r.Uid != last.Uid)] };
+        var recent = state.RecentRecoveries.Select(r =>
+            r.Uid == last.Uid ? r with { Pause = r.Pause ?? PauseAfter(others, last, options) } : r
+        );
+        return state with { RecentRecoveries = [.. recent] };
+    }
+
     /// <summary>Whether an earlier recovery blocks an automatic one. A recovery that moves replicas never blocks one that gives a cluster a primary.</summary>
     private static bool HoldsBack(RecentRecovery earlier, RecoveryRequest request) =>
         request.Kind switch

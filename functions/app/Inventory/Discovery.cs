@@ -155,6 +155,17 @@ public sealed class Discovery(
         }
     }
 
+    /// <summary>Makes a replica's source a member without probing it, unless it is known.</summary>
+    public async Task ExpectSourceAsync(string clusterId, InstanceSnapshot replica, CancellationToken cancellationToken)
+    {
+        var source = new Neighbour(replica.Replication!.Source, replica);
+        var directory = await store.Directory.GetAsync(cancellationToken);
+        if (!directory.Contains(source.Key) && !IsIgnored(source.Key))
+        {
+            await AddAsync(UnseenSource.Of(source, options, time.GetUtcNow()), clusterId, directory, cancellationToken);
+        }
+    }
+
     /// <summary>Whether an instance is never to be probed.</summary>
     public bool IsIgnored(InstanceKey key) =>
         HostFilters.Matches(options.DiscoveryIgnoreHostnameFilters, key.Host, key.Port)

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Agents;
@@ -61,7 +62,11 @@ public sealed class TopologyReader(
         var probed = await Task.WhenAll(
             known.Select(async member =>
             {
-                if (member.Key == dead || (!member.IsLastCheckValid && demoted.Any(d => d.Matches(member.Snapshot))))
+                if (
+                    member.Key == dead
+                    || IsSilentBystander(member, state)
+                    || (!member.IsLastCheckValid && demoted.Any(d => d.Matches(member.Snapshot)))
+                )
                 {
                     return member with { IsLastCheckValid = false };
                 }
@@ -198,6 +203,12 @@ public sealed class TopologyReader(
                 RefusesConnections = outcome.Failure.Kind == ProbeFailureKind.Refused,
                 IsSilent = outcome.Failure.Kind is ProbeFailureKind.Timeout or ProbeFailureKind.UnknownHost,
             };
+
+    // A failover does not need a standby site, and must not wait for one that is cut off.
+    private static bool IsSilentBystander(ClusterMember member, ClusterState state) =>
+        member is { IsLastCheckValid: false, IsSilent: true }
+        && state is { ActiveRecovery: { Kind: RecoveryKind.DeadPrimary } failover, Work.Request.Site: null }
+        && state.FindSite(member.Key) != state.FindSite(failover.Failed);
 
     // A fenced openGauss is down and shows no settings, but its standbys and whether its commits waited still decide what is lost.
     private static bool IsFencedPrimary(InstanceSnapshot before, InstanceSnapshot now) =>

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Health;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Protection;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Configuration;
@@ -36,12 +37,7 @@ internal static class StoredHealth
                 Candidate = view.Record.Outlook?.Candidate,
                 Blockers = view.Record.Outlook?.Blockers ?? [],
                 Hold = HoldOf(view, global),
-                Refusal =
-                    view.State.Block is { } block
-                    && block.Instance == view.Topology.Primary?.Key
-                    && !(block.Until < view.Now)
-                        ? block.Reason
-                        : null,
+                Refusal = FindRefusal(view),
                 Tolerance = view.Topology.Primary is { IsLastCheckValid: false }
                     ? Policies.ForGate(view.Options, view.Topology, isWithoutStore: false).Tolerance
                     : null,
@@ -89,5 +85,32 @@ internal static class StoredHealth
             ),
             _ => new(hold.Advice, ""),
         };
+    }
+
+    // The gate refuses before a recovery opens. A plan refuses within one, and the pause after it hides that reason.
+    private static string? FindRefusal(ClusterView view)
+    {
+        var (state, primary) = (view.State, view.Topology.Primary);
+        var block =
+            state.Block is { } stored && stored.Instance == primary?.Key && !(stored.Until < view.Now) ? stored : null;
+        if (
+            state.LastRecovery
+                is {
+                    Kind: RecoveryKind.DeadPrimary,
+                    Status: RecoveryStatus.Failed,
+                    Plan: { IsExecutable: false } plan
+                } last
+            && (block is null || block.BlockingUid == last.Uid)
+            && last.Failed == primary?.Key
+            && (
+                primary.LostAtRestart.Length > 0
+                || (!primary.IsLastCheckValid && primary.Snapshot.SeenAt < last.EndedAt)
+            )
+        )
+        {
+            return string.Join(' ', plan.Blockers.Select(blocker => blocker.Reason));
+        }
+
+        return block?.Reason;
     }
 }

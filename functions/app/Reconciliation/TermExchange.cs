@@ -56,6 +56,7 @@ public sealed class TermExchange(
             return true;
         }
 
+        await ExpectPrimaryAsync(copies, cancellationToken);
         _asked = members.Count;
         _heard = copies.Count;
         _isLearned = _heard * 2 > _asked;
@@ -69,6 +70,25 @@ public sealed class TermExchange(
         {
             _saving = SaveAsync(cluster.State, Members);
             background.Observe(_saving);
+        }
+    }
+
+    // A failover stops the receivers, so nothing else shows a new store that these replicas have lost their primary.
+    private async Task ExpectPrimaryAsync(
+        IReadOnlyDictionary<InstanceKey, ClusterState?> copies,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var (key, copy) in copies)
+        {
+            if (
+                copy is { Term: { } term, ActiveRecovery: not null }
+                && cluster.Instances.GetValueOrDefault(key)?.Member.Snapshot is { } replica
+                && replica.Replication?.Source == term.Key
+            )
+            {
+                await discovery.ExpectSourceAsync(cluster.Id, replica, cancellationToken);
+            }
         }
     }
 

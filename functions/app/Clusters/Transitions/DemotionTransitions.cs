@@ -1,3 +1,4 @@
+using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
@@ -112,6 +113,31 @@ internal static class DemotionTransitions
         return recovery with
         {
             Plan = plan with { Loss = loss },
+        };
+    }
+
+    /// <summary>The failover without its doubt, because its old primary has returned with nothing of its own.</summary>
+    public static RecoveryRecord RuleOutLoss(RecoveryRecord recovery, InstanceKey returned)
+    {
+        // A primary that was replaced for its stale data no longer shows what it had committed.
+        if (
+            recovery
+                is not {
+                    Kind: RecoveryKind.DeadPrimary,
+                    Plan: { FilteredBy: null, Loss: { Verdict: LossVerdict.Possible, Correction: null } } plan
+                }
+            || recovery.Code == AnalysisCode.OutdatedPrimary
+            || recovery.Failed != returned
+        )
+        {
+            return recovery;
+        }
+
+        var description =
+            $"Nothing was lost: {returned} has returned, and the new primary has all of its transactions.";
+        return recovery with
+        {
+            Plan = plan with { Loss = plan.Loss with { Verdict = LossVerdict.None, Description = description } },
         };
     }
 

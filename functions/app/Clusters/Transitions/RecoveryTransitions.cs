@@ -92,6 +92,11 @@ internal static class RecoveryTransitions
     )
     {
         var plan = begin.Plan;
+
+        // A repeated request finds the promotion done, and must not replace what is known about its old primary.
+        var earlier = state.Demoted.FirstOrDefault(d =>
+            d.Key == plan.OldPrimary && d.Successor == plan.Candidate && d.Moved.Count > 0
+        );
         return state with
         {
             ActiveRecovery = state.ActiveRecovery! with { Plan = plan },
@@ -108,13 +113,14 @@ internal static class RecoveryTransitions
                 .. state.Demoted.Where(d =>
                     d.Key != plan.OldPrimary && d.Key != plan.Candidate && !begin.FailedCandidates.Contains(d.Key)
                 ),
-                Demote(plan.OldPrimary, begin.OldPrimaryServerId) with
-                {
-                    WasLossless = begin.WasLossless,
-                    IsUnfenced = begin.IsUnfenced,
-                    FilteredBy = plan.FilteredBy,
-                    ProcessStartedAt = state.Work?.Request?.Process?.StartedAt,
-                },
+                earlier
+                    ?? Demote(plan.OldPrimary, begin.OldPrimaryServerId) with
+                    {
+                        WasLossless = begin.WasLossless,
+                        IsUnfenced = begin.IsUnfenced,
+                        FilteredBy = plan.FilteredBy,
+                        ProcessStartedAt = state.Work?.Request?.Process?.StartedAt,
+                    },
                 .. begin.FailedCandidates.Select(key => Demote(key, "")),
             ],
         };

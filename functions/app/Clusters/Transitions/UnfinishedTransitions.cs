@@ -1,3 +1,4 @@
+using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.State.Clusters;
@@ -127,9 +128,14 @@ internal static class UnfinishedTransitions
             return state;
         }
 
-        var members = state.Desired.Members.Select(entry =>
-            stopped.Contains(entry.Key) ? entry with { WasInterrupted = true } : entry
-        );
+        // A new store that takes the recovery from the agents knows no members yet.
+        var unknown = stopped
+            .Where(key => state.Desired.Find(key) is null)
+            .Order()
+            .Select(key => new DesiredMember { Key = key });
+        var members = state
+            .Desired.Members.Concat(unknown)
+            .Select(entry => stopped.Contains(entry.Key) ? entry with { WasInterrupted = true } : entry);
         return state with
         {
             Desired = state.Desired with { Revision = state.Desired.Revision + 1, Members = [.. members] },

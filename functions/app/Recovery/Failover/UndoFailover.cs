@@ -76,6 +76,13 @@ public sealed class UndoFailover(
         // Held while it is looked at: the watch makes a demoted primary read-only under the same lock, and after this looks first whether it is still demoted.
         var (held, whyNot) = await TryHoldAsync(input.Ticket, old, cancellationToken);
         await using var _ = held;
+
+        // Otherwise its agent may suspend it in the middle of this undo, which would then wait for every timeout.
+        if (held is not null && promoted.Count == 0)
+        {
+            await selfFencing.ReturnLeaseAsync(input, cancellationToken);
+        }
+
         var topology = await reader.ProbeAsync(
             input.Ticket.ClusterId,
             ProbeTimeouts.Patient,

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
+using Ham4Db.Core.Protection;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.Store;
 
@@ -75,6 +76,16 @@ public sealed class OldPrimaryHistory(FleetStore store, RejoinByPosition byPosit
             ? await byPosition.CountSinceStartAsync(old, limit: 1, cancellationToken) > 0
             : mine.XidMark?.Next is { } first && await old.HasOwnCommitsAsync(primary, first, cancellationToken);
     }
+
+    /// <summary>Whether a MySQL or MariaDB server shows exactly what its successor took over, and cannot have lost more.</summary>
+    public static bool RulesOutLoss(InstanceSnapshot mine, DemotedInstance demotion) =>
+        mine is { Key.Engine: DatabaseEngine.MySql, IsReplica: false, BinlogFilter: null }
+        && demotion is { FilteredBy: null, IsInvalidated: false, PromotedAt.Length: > 0 }
+        && CommitLacks.SurvivesCrash(mine)
+        && GtidSet.TryParse(mine.GtidKind, demotion.PromotedAt, out var promoted)
+        && GtidSet.TryParse(mine.GtidKind, mine.ExecutedGtidSet, out var held)
+        && promoted.Contains(held)
+        && held.Contains(promoted);
 
     /// <summary>The amount of errant transactions. MariaDB names only the newest, so the count starts at the promotion.</summary>
     public static string CountLost(InstanceSnapshot old, string errant, DemotedInstance demotion)

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
+using Ham4Db.Core.Protection;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.History;
@@ -110,6 +111,7 @@ public sealed class RejoinByRebuild(
                     $"{key} could not be rewound in {state.Failures} attempts: its agent's log says why. Fix the cause, then request the rejoin again."
                 );
             }
+            var rulesOutLoss = false;
             var isForced = isApproved && demotion.IsApprovalForced;
             var needsExport = isForced || (isApproved && !state.IsUnderWay);
             var replacement = isForced ? Replacement.Forced : Replacement.Requested;
@@ -147,6 +149,7 @@ public sealed class RejoinByRebuild(
                     }
                     order = order with { DiscardsOwn = own.AreExpendable };
                     needsExport = own.Commits != 0;
+                    rulesOutLoss = own is { Commits: 0, ReachesFork: true } && CommitLacks.SurvivesCrash(old);
                     replacement = own.AreExpendable ? Replacement.Requested : Replacement.Automatic;
                 }
             }
@@ -182,7 +185,7 @@ public sealed class RejoinByRebuild(
                 },
                 cancellationToken
             );
-            return new RejoinReport(key, "", "");
+            return new RejoinReport(key, "", "") { RulesOutLoss = rulesOutLoss };
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {

@@ -240,7 +240,7 @@ public sealed class RejoinOldPrimary(
                     ),
                 cancellationToken
             );
-            return new RejoinReport(key, "", "");
+            return new RejoinReport(key, "", "") { RulesOutLoss = OldPrimaryHistory.RulesOutLoss(mine, demotion) };
         }
         catch (Exception exception)
             when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
