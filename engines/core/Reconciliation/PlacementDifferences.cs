@@ -32,7 +32,9 @@ internal static class PlacementDifferences
         {
             // Followers move after the new leader, because each move waits until the leader has caught up with them.
             var becomesLeader = StandbyLeader.IsLost(topology, source) && wanted.Key == topology.Primary!.Key;
-            var isReady = wanted is { IsLastCheckValid: true, Snapshot.Replication: null or { IsRunning: true } };
+            var isReady =
+                wanted is { IsLastCheckValid: true, Snapshot.Replication: null or { IsRunning: true } }
+                && !topology.IsDescendantOf(wanted.Key, replica.Key);
             yield return new(
                 replica.Key,
                 becomesLeader ? DifferenceKind.LostLeader : DifferenceKind.WrongSource,

@@ -38,6 +38,23 @@ public sealed class FullDiskTests : IDisposable
         Assert.Equal((null, null), _desk.Begin(Start("second")));
     }
 
+    [Fact]
+    public void A_fence_needs_no_disk_and_is_stored_once_there_is_space()
+    {
+        _store.IsFull = true;
+        var fence = new ActRequest { OperationId = "fence", Action = Protocol.Action.Fence, Epoch = 7 };
+        Assert.Equal((null, null), _desk.Begin(fence));
+        _desk.SetFence("replaced");
+        _desk.End("fence", OperationStatus.OperationSucceeded, "done");
+        Assert.Equal("replaced", _desk.State.FenceReason);
+
+        _store.IsFull = false;
+        _desk.Flush();
+
+        var restarted = new OperationDesk(_store, TimeProvider.System);
+        Assert.Equal((7UL, "replaced"), (restarted.State.Epoch, restarted.State.FenceReason));
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private static ActRequest Start(string id) => new() { OperationId = id, Action = Protocol.Action.Start };

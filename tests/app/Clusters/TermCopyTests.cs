@@ -1,6 +1,8 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters.Transitions;
 using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Tests.Clusters;
 
@@ -65,6 +67,21 @@ public sealed class TermCopyTests
         var adopted = AdoptionTransitions.Adopt(new ClusterState(), TermCopy.Of(Backup), "shop", Now);
 
         Assert.Equal(1, adopted.Desired.Durability.Acknowledgers);
+    }
+
+    [Fact]
+    public void A_new_store_learns_which_replicas_an_interrupted_failover_has_stopped()
+    {
+        var request = new RecoveryRequest { ClusterId = "shop", Primary = First, Replicas = [Second], Witnesses = [Second] };
+        var failingOver = Backup with
+        {
+            ActiveRecovery = new() { Uid = "failover", ClusterId = "shop", Kind = RecoveryKind.DeadPrimary, Failed = First },
+            Work = new("failover", "lost") { Request = request },
+        };
+
+        var adopted = AdoptionTransitions.Adopt(new ClusterState(), TermCopy.Of(failingOver), "shop", Now);
+
+        Assert.True(adopted.Desired.Find(Second)?.WasInterrupted);
     }
 
     [Fact]

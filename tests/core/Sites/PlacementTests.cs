@@ -122,6 +122,29 @@ public sealed class PlacementTests
     }
 
     [Fact]
+    public void A_leader_that_must_not_be_promoted_gives_way_to_a_server_that_may()
+    {
+        var fleet = PlacedFleet.Of("abcXY").From(4, 5).Learn().Rule(PromotionRule.MustNot, 4);
+
+        var moves = FindDifferences(fleet).Where(difference => difference.Kind == DifferenceKind.WrongSource);
+
+        Assert.Equal([TestFleet.Key(5)], moves.Where(move => move.IsSafe()).Select(move => move.Instance));
+        Assert.Empty(FindDifferences(fleet.From(1, 5).From(5, 4).Learn()));
+    }
+
+    [Fact]
+    public void A_promoted_site_takes_the_followers_of_its_former_leader_along()
+    {
+        var fleet = PlacedFleet.Of("abcXYZ").From(4, 5, 6).Learn().Dead(1).Invalid(2, 3);
+        fleet.Replication([4], channel => channel with { Applier = ReplicationThreadState.Stopped, ApplierErrorNumber = 1062 });
+
+        var plan = RecoveryPlanner.PlanDeadPrimary(fleet.Topology, TestFleet.Key(1), new() { Site = "dr", IsForced = true });
+
+        Assert.Equal(TestFleet.Key(5), plan.Candidate);
+        Assert.Contains(plan.Steps, step => step.Kind == PlanStepKind.Repoint && step.Target == TestFleet.Key(6));
+    }
+
+    [Fact]
     public void A_standby_site_shows_what_its_promotion_would_lose()
     {
         var sites = SiteStatus.ListOf(PlacedFleet.Of("abcX").Has("0-1-97", 4).Topology);

@@ -65,6 +65,7 @@ public sealed class ProtectionTests
             }
 
             await AssertProtectedAsync(cluster);
+            await new OutrunReplica(cluster).RunAsync(primary, topology.Nodes[2]);
             await new AbandonedSwitchover(cluster, primary, topology.Nodes[1]).RunOnPostgreSqlAsync();
             await AssertStaysProtectedAsync(cluster, topology.Nodes[1]);
 
@@ -158,6 +159,7 @@ public sealed class ProtectionTests
 
         await primary.ExecuteAsync($"REVOKE {privilege} ON *.* FROM shop, writer", Token);
         await AssertProtectedAsync(cluster);
+        await new OutrunReplica(cluster).RunAsync(primary, second);
         await new AbandonedSwitchover(cluster, primary, second).RunOnMySqlAsync();
         await AssertStaysProtectedAsync(cluster, second);
 

@@ -1,0 +1,81 @@
+using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Clusters.Transitions;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Recovery.Rejoin;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
+
+namespace Ham4Db.Functions.Tests.Clusters;
+
+/// <summary>A possible loss is ruled out when the former primary returns with nothing of its own.</summary>
+public sealed class SettledLossTests
+{
+    private static readonly InstanceKey Old = new(DatabaseEngine.MySql, "db1", 3306);
+
+    private static readonly RecoveryRecord Failover = new()
+    {
+        Uid = "failover",
+        ClusterId = "shop",
+        Kind = RecoveryKind.DeadPrimary,
+        Failed = Old,
+        Status = RecoveryStatus.Succeeded,
+        Plan = new()
+        {
+            Kind = RecoveryKind.DeadPrimary,
+            ClusterId = "shop",
+            OldPrimary = Old,
+            Loss = DataLoss.Nothing with { Verdict = LossVerdict.Possible },
+        },
+    };
+
+    [Theory]
+    [InlineData("0-1-100", "", true)]
+    [InlineData("0-1-101", "", false)]
+    [InlineData("0-1-90", "", false)]
+    [InlineData("0-1-100", "sync_binlog", false)]
+    public void Only_a_durable_server_with_exactly_the_inherited_transactions_is_proof(
+        string executed,
+        string risk,
+        bool isProof
+    )
+    {
+        var returned = new InstanceSnapshot
+        {
+            Key = Old,
+            SeenAt = default,
+            GtidKind = GtidKind.MariaDb,
+            ExecutedGtidSet = executed,
+            Risks = risk.Length > 0 ? [new SettingRisk(risk, "0", "", "")] : [],
+        };
+        var demotion = new DemotedInstance { Key = Old, RecoveryUid = "failover", PromotedAt = "0-1-100" };
+
+        Assert.Equal(isProof, OldPrimaryHistory.RulesOutLoss(returned, demotion));
+    }
+
+    [Fact]
+    public void The_next_failover_of_a_protected_cluster_then_needs_no_acknowledgment()
+    {
+        var state = new ClusterState
+        {
+            Term = new(Old, default) { IsProtected = true },
+            LastRecovery = DemotionTransitions.RuleOutLoss(Failover, Old),
+            RecentRecoveries = [Failover.AsRecent(RecoveryStatus.Succeeded)],
+        };
+
+        var settled = RecoveryGate.Reconsider(state, new Ham4DbOptions());
+
+        Assert.Equal(LossVerdict.None, settled.LastRecovery?.Plan?.Loss.Verdict);
+        Assert.NotNull(Assert.Single(settled.RecentRecoveries).Pause);
+    }
+
+    [Fact]
+    public void A_primary_that_was_replaced_for_stale_data_proves_nothing()
+    {
+        var stale = Failover with { Code = AnalysisCode.OutdatedPrimary };
+
+        Assert.Same(stale, DemotionTransitions.RuleOutLoss(stale, Old));
+    }
+}
