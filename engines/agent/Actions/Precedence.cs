@@ -9,6 +9,11 @@ internal static class Precedence
     /// <summary>Whether the running action is canceled for the request.</summary>
     public static bool Cancels(ActRequest request, ActRequest running) =>
         ((request.Action, running.Action) is (Action.Discard, Action.Copy) && request.Order == running.Order)
+        // The start of a suspended or recovering primary can last for minutes.
+        || (
+            request.Action == Action.Fence
+            && running is { Action: Action.Start, Role: not (Role.Standby or Role.CascadeStandby) }
+        )
         || (request.Action, running.Action)
             is
                 (Action.Demote or Action.Hold or Action.Resume or Action.Fence, Action.Checkpoint)
