@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Inventory.Hosts;
@@ -155,12 +156,19 @@ public sealed class Discovery(
         }
     }
 
-    /// <summary>Makes a replica's source a member without probing it, unless it is known.</summary>
+    /// <summary>Makes a replica's source a member if it is unknown and does not respond. One that responds is discovered.</summary>
     public async Task ExpectSourceAsync(string clusterId, InstanceSnapshot replica, CancellationToken cancellationToken)
     {
         var source = new Neighbour(replica.Replication!.Source, replica);
         var directory = await store.Directory.GetAsync(cancellationToken);
-        if (!directory.Contains(source.Key) && !IsIgnored(source.Key))
+        if (directory.Contains(source.Key) || IsIgnored(source.Key))
+        {
+            return;
+        }
+
+        var answer = await engines.For(source.Key).PingAsync(source.Key, ProbeTimeouts.Patient, cancellationToken);
+        directory = await store.Directory.GetAsync(cancellationToken);
+        if (!answer.IsAlive && !directory.Contains(source.Key))
         {
             await AddAsync(UnseenSource.Of(source, options, time.GetUtcNow()), clusterId, directory, cancellationToken);
         }

@@ -50,13 +50,13 @@ public sealed class TermExchange(
     {
         var members = Members;
         var copies = await terms.ReadAsync(cluster.Id, members, ReadTimeout);
+        await ExpectPrimaryAsync(copies, cancellationToken);
         if (TermCopy.FindNewest(copies) is { } copy && TermCopy.IsNewer(copy, cluster.State))
         {
             await AdoptAsync(copy, client, cancellationToken);
             return true;
         }
 
-        await ExpectPrimaryAsync(copies, cancellationToken);
         _asked = members.Count;
         _heard = copies.Count;
         _isLearned = _heard * 2 > _asked;
@@ -73,7 +73,7 @@ public sealed class TermExchange(
         }
     }
 
-    // A failover stops the receivers, so nothing else shows a new store that these replicas have lost their primary.
+    // A replica does not show that it has lost its primary while its receiver is stopped or has yet to time out.
     private async Task ExpectPrimaryAsync(
         IReadOnlyDictionary<InstanceKey, ClusterState?> copies,
         CancellationToken cancellationToken
@@ -82,7 +82,7 @@ public sealed class TermExchange(
         foreach (var (key, copy) in copies)
         {
             if (
-                copy is { Term: { } term, ActiveRecovery: not null }
+                copy?.Term is { } term
                 && cluster.Instances.GetValueOrDefault(key)?.Member.Snapshot is { } replica
                 && replica.Replication?.Source == term.Key
             )

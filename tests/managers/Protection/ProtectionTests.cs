@@ -145,6 +145,7 @@ public sealed class ProtectionTests
         foreach (var server in topology.Servers)
         {
             await server.ExecuteAsync($"SET GLOBAL rpl_semi_sync_{source}_timeout=4294967295", Token);
+            await server.AddSettingsAsync([$"loose-rpl-semi-sync-{source}-timeout=4294967295"], Token);
         }
 
         await using var firstAgent = await MySqlAgent.StartAsync(primary, manager.Address);

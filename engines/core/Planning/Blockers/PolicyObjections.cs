@@ -170,16 +170,17 @@ static class PolicyObjections
         {
             yield return new(
                 BlockerCode.DataLoss,
-                $"{old.Key} has never responded to Ham4Db, so its last commits are unknown, and the policy allows no loss. Force the failover to accept that."
+                $"{old.Key} has never responded to Ham4Db, so its last commits are unknown, and the policy allows no loss. {PromotionGate.Override(old)}"
             );
         }
         else if (LossEstimate.WhyUncertain(context) is { } why && !IsNothingLeftToWaitFor(context))
         {
-            var remedy =
-                old.IsLastCheckValid && context.Tree.All(member => member.IsLastCheckValid)
-                    ? "Force the failover to accept that."
-                    : "Bring one of them back, or force the failover.";
-            yield return new(BlockerCode.UnreachableSibling, $"{why}: the policy allows no loss. {remedy}");
+            var isWaiting = !old.IsLastCheckValid || context.Tree.Any(member => !member.IsLastCheckValid);
+            var wait = isWaiting ? "Start the servers that are down. " : "";
+            yield return new(
+                BlockerCode.UnreachableSibling,
+                $"{why}: the policy allows no loss. {wait}{PromotionGate.Override(old)}"
+            );
         }
         if (candidate.FilteredBy is { } filtered)
         {

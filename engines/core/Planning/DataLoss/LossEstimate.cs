@@ -26,7 +26,11 @@ static class LossEstimate
 
         var missing = candidate.MissingFromReachable?.Union(candidate.MissingFromLost!).ToString() ?? "";
         var (unknown, isSafe) = Unknown(candidate, durability);
-        var loss = new DataLoss(durability, missing, $"{Filtered(candidate)}{Known(candidate, missing)} {unknown}")
+        var known = Known(candidate, missing);
+
+        // "No known loss" beside "may be lost" would leave the reader to decide.
+        var facts = known == DataLoss.Nothing.Description && !isSafe ? unknown : $"{known} {unknown}";
+        var loss = new DataLoss(durability, missing, $"{Filtered(candidate)}{facts}")
         {
             MissingLog = MissingLog(candidate),
         };
@@ -61,7 +65,7 @@ static class LossEstimate
         }
         if (missing.Length == 0)
         {
-            return "No known data loss.";
+            return DataLoss.Nothing.Description;
         }
         return candidate.MissingFromReachable.IsEmpty
             ? $"Data loss: {candidate.MissingFromReachable.Amount(candidate.Residue)}, last seen on instances that cannot be reached: {missing}."

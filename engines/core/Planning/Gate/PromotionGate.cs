@@ -295,5 +295,5 @@ public static class PromotionGate
             && !mayHaveTimedOut;
     }
 
-    private static string Override(ClusterMember primary) => $"To proceed anyway, run 'ham4db recover {primary.Key}'.";
+    internal static string Override(ClusterMember primary) => $"To proceed anyway, run 'ham4db recover {primary.Key}'.";
 }

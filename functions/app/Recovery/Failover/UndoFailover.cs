@@ -23,7 +23,8 @@ public sealed class UndoFailover(
     SelfFencingWait selfFencing,
     RecoveryTimeline timeline,
     ReplicationRestarter restarter,
-    PromotionOutcomes promotions
+    PromotionOutcomes promotions,
+    TimeProvider time
 )
 {
     /// <summary>Runs the activity. Run twice, it ends the same.</summary>
@@ -104,7 +105,7 @@ public sealed class UndoFailover(
         var mayHaveSuccessor = isInDoubt || await HasOtherWriterAsync(topology, old, cancellationToken);
         if (!mayHaveSuccessor && fenced.Contains(old))
         {
-            await fence.WithdrawAsync(old, cancellationToken);
+            await WithdrawAsync(old, responds: held is not null, cancellationToken);
             if (hasResumed)
             {
                 // The fence waited in the suspended server's socket, and may have taken effect after the probe.
@@ -166,6 +167,24 @@ public sealed class UndoFailover(
         {
             Stranded = [.. promoted.Where(key => IsStranded(topology, key)), .. silent],
         };
+    }
+
+    // The next failover waits for this undo, so a lost host gets little time. The reconciler withdraws again on its return.
+    private async Task WithdrawAsync(InstanceKey old, bool responds, CancellationToken cancellationToken)
+    {
+        using var limit = new Deadline(
+            responds ? Timeout.InfiniteTimeSpan : FailoverTimeouts.Probe,
+            time,
+            cancellationToken
+        );
+        try
+        {
+            await fence.WithdrawAsync(old, limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The engine has stopped its own requests, and withdraws the others before it grants writes.
+        }
     }
 
     // Outside a protected cluster, a stale primary that was writable when the recovery began gets back what it had.
