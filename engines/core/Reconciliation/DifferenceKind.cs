@@ -21,7 +21,7 @@ public enum DifferenceKind
     /// <summary>A replica is stopped, and no operator stopped it: it has used up its attempts to reconnect, or a recovery was interrupted.</summary>
     GaveUp,
 
-    /// <summary>A replica still waits on a connection to a process of its source that has ended.</summary>
+    /// <summary>A replica has not reconnected since its source restarted.</summary>
     StaleConnection,
 
     /// <summary>A replica's source refuses its login.</summary>

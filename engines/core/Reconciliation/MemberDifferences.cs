@@ -11,6 +11,7 @@ internal static partial class MemberDifferences
     private const int SourceCannotSend = 1236;
     private const int SourceCannotSendOnMySql8 = 13114;
     private const int LongestReceiverTimeoutSeconds = 3600;
+    private const int QuickReconnectSeconds = 3;
 
     public static IEnumerable<Difference> Of(
         ClusterMember member,
@@ -74,7 +75,7 @@ internal static partial class MemberDifferences
             yield return new(key, DifferenceKind.GaveUp, $"{key} has stopped trying to reconnect to {channel.Source}.");
         }
 
-        if (HasStaleConnection(member, topology))
+        if (HasStaleConnection(member, topology) || SleepsThroughRestart(member, topology))
         {
             yield return new(
                 key,
@@ -149,6 +150,17 @@ internal static partial class MemberDifferences
         && topology.SourceOf(member.Key)
             is { IsLastCheckValid: true, Restarts: > 0, Snapshot.UptimeSeconds: < LongestReceiverTimeoutSeconds } source
         && new ReportedClients(source.Snapshot, topology.ReplicasOf(source.Key)).IsGone(member);
+
+    // MySQL and MariaDB pause for a minute between two attempts by default, and commits may be waiting for this replica.
+    private static bool SleepsThroughRestart(ClusterMember member, ClusterTopology topology) =>
+        member
+            is {
+                Key.Engine: DatabaseEngine.MySql,
+                Snapshot.Replication: { Receiver: ReplicationThreadState.Other, ReceiverErrorNumber: not AccessDenied }
+            }
+        && topology.SourceOf(member.Key) is { IsLastCheckValid: true, HoldsProtectedTerm: true, Restarts: > 0 } source
+        && source.Snapshot.UptimeSeconds is >= QuickReconnectSeconds and < LongestReceiverTimeoutSeconds
+        && member.Snapshot.SeenAt >= source.FindStart() + TimeSpan.FromSeconds(QuickReconnectSeconds);
 
     // A replica that was detached, or is under maintenance, stays behind on purpose.
     private static bool IsLeftBehind(ClusterMember member, ClusterTopology topology)

@@ -177,6 +177,7 @@ public static class ServiceRegistration
         services.AddSingleton<OldPrimaryFence>();
         services.AddSingleton<OldPrimaryReturn>();
         services.AddSingleton<ReplayCheck>();
+        services.AddSingleton<LateArrivals>();
         services.AddSingleton<CommitLockRelease>();
         services.AddSingleton<CandidateCatchUp>();
         services.AddSingleton<GateCheck>();

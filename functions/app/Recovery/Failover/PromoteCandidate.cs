@@ -25,6 +25,7 @@ public sealed class PromoteCandidate(
     CandidateCatchUp catchUp,
     OldPrimaryReturn oldPrimary,
     ReplayCheck replay,
+    LateArrivals late,
     CommitLockRelease commitLock,
     PromotionOutcomes promotions
 )
@@ -99,7 +100,7 @@ public sealed class PromoteCandidate(
     {
         try
         {
-            return await replicas.RunAsync(input, context);
+            return await replicas.RunAsync(await late.LeaveBehindAsync(input, context.CancellationToken), context);
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
@@ -257,19 +258,9 @@ public sealed class PromoteCandidate(
             throw new RecoverySupersededException($"{succession.Reason} {plan.Candidate} was not promoted.");
         }
 
-        // A replica that restarts reconnects to the old primary, and may have acknowledged commits since the plan.
-        if (
-            wasBegun
-            && topology.Members.GetValueOrDefault(plan.Candidate!.Value) is { IsLastCheckValid: true } candidate
-            && topology
-                .ReplicasOf(plan.OldPrimary)
-                .FirstOrDefault(r => InterruptedPromotion.HasMore(r, candidate, plan))
-                is { } ahead
-        )
+        if (wasBegun)
         {
-            throw new PromotionUnsafeException(
-                $"{ahead.Key} has received more from {plan.OldPrimary} than {candidate.Key}, which was not promoted."
-            );
+            await late.EnsureHarmlessAsync(input, topology, cancellationToken);
         }
     }
 

@@ -8,6 +8,7 @@ export const steps = {
   'step.resume-replay': 'Resume replay',
   'step.suspend-delay': 'Suspend the delay',
   'step.doubt-replay': 'Record a possible loss',
+  'step.leave-behind': 'Leave a replica behind',
   'step.wait-for-apply': 'Wait until all is applied',
   'step.promote': 'Promote',
   'step.repoint': 'Point at the new source',

@@ -9,6 +9,7 @@ export const stepsZhCN: Record<keyof typeof steps, string> = {
   'step.resume-replay': '恢复回放',
   'step.suspend-delay': '暂停延迟',
   'step.doubt-replay': '记录可能的数据丢失',
+  'step.leave-behind': '暂不迁移从库',
   'step.wait-for-apply': '等待全部应用',
   'step.promote': '提升',
   'step.repoint': '指向新的源',
