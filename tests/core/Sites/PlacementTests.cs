@@ -35,6 +35,30 @@ public sealed class PlacementTests
     }
 
     [Theory]
+    [InlineData("7", 2, true)]
+    [InlineData("7", 3, false)]
+    [InlineData(null, 2, false)]
+    public void A_commit_that_was_waiting_is_no_loss_while_every_acknowledger_responds(
+        string? waitingCommit,
+        int lost,
+        bool isExecutable
+    )
+    {
+        var fleet = PlacedFleet.Of("aabc").Member([1], member => member with { HoldsProtectedTerm = true });
+        fleet.Snapshot([1], s => s with { SemiSync = s.SemiSync with { WaitingCommit = waitingCommit } });
+        fleet.Snapshot([2, 3, 4], s => s with { UptimeSeconds = 3600 });
+        fleet.Has("0-1-101", 1).Dead(1).Invalid(lost);
+
+        var plan = RecoveryPlanner.PlanDeadPrimary(
+            fleet.Topology,
+            TestFleet.Key(1),
+            new() { DataLoss = DataLossPolicy.Require }
+        );
+
+        Assert.Equal(isExecutable, plan.IsExecutable);
+    }
+
+    [Theory]
     [InlineData(2, 1, true)]
     [InlineData(2, 2, false)]
     [InlineData(3, 1, false)]
@@ -136,9 +160,19 @@ public sealed class PlacementTests
     public void A_promoted_site_takes_the_followers_of_its_former_leader_along()
     {
         var fleet = PlacedFleet.Of("abcXYZ").From(4, 5, 6).Learn().Dead(1).Invalid(2, 3);
-        fleet.Replication([4], channel => channel with { Applier = ReplicationThreadState.Stopped, ApplierErrorNumber = 1062 });
+        fleet.Replication([4], channel =>
+            channel with
+            {
+                Applier = ReplicationThreadState.Stopped,
+                ApplierErrorNumber = 1062,
+            }
+        );
 
-        var plan = RecoveryPlanner.PlanDeadPrimary(fleet.Topology, TestFleet.Key(1), new() { Site = "dr", IsForced = true });
+        var plan = RecoveryPlanner.PlanDeadPrimary(
+            fleet.Topology,
+            TestFleet.Key(1),
+            new() { Site = "dr", IsForced = true }
+        );
 
         Assert.Equal(TestFleet.Key(5), plan.Candidate);
         Assert.Contains(plan.Steps, step => step.Kind == PlanStepKind.Repoint && step.Target == TestFleet.Key(6));

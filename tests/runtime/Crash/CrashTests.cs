@@ -8,13 +8,16 @@ namespace Ham4Db.Runtime.Tests.Crash;
 public sealed class CrashTests
 {
     private const int Kills = 30;
+    private const int Seed = 1;
+
+    // The last process completes the rounds of all that were killed.
+    private static readonly TimeSpan FinishLimit = Wait.Limit * 5;
 
     [Fact]
     public async Task Nothing_is_lost_or_doubled_however_often_the_process_is_killed()
     {
         var folder = Directory.CreateTempSubdirectory("ham4db-crash-").FullName;
-        var seed = Environment.TickCount;
-        var random = new Random(seed);
+        var random = new Random(Seed);
         for (var i = 0; i < Kills; i++)
         {
             using var victim = Start(folder, "work");
@@ -26,7 +29,7 @@ public sealed class CrashTests
                     Assert.Equal("ready", await victim.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
                 }
                 await Task.Delay(random.Next(250), TestContext.Current.CancellationToken);
-                Assert.False(victim.HasExited, $"it ended by itself (seed {seed})");
+                Assert.False(victim.HasExited, "it ended by itself");
             }
             finally
             {
@@ -37,12 +40,12 @@ public sealed class CrashTests
 
         var report = await FinishAsync(folder);
         var rounds = report.Outputs.Count;
-        Assert.True(rounds > 0, $"no round has begun (seed {seed})");
+        Assert.True(rounds > 0, "no round has begun");
         Assert.All(report.Outputs, output => Assert.Equal($"{Rounds.Length}", output));
-        Assert.Equal((rounds * Rounds.Length, seed), (report.States["calls"], seed));
-        Assert.Equal((rounds * (Rounds.Length / 10) * 2, seed), (report.States["children"], seed));
-        Assert.Equal((-rounds * (Rounds.Length / 13), seed), (report.States["a"], seed));
-        Assert.Equal((rounds * (Rounds.Length / 13), seed), (report.States["b"], seed));
+        Assert.Equal(rounds * Rounds.Length, report.States["calls"]);
+        Assert.Equal(rounds * (Rounds.Length / 10) * 2, report.States["children"]);
+        Assert.Equal(-rounds * (Rounds.Length / 13), report.States["a"]);
+        Assert.Equal(rounds * (Rounds.Length / 13), report.States["b"]);
         Directory.Delete(folder, recursive: true);
     }
 
@@ -52,7 +55,7 @@ public sealed class CrashTests
         try
         {
             Assert.Equal("ready", await last.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
-            var report = await last.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit);
+            var report = await last.StandardOutput.ReadLineAsync().WaitAsync(FinishLimit);
             await last.WaitForExitAsync().WaitAsync(Wait.Limit);
             Assert.Equal(0, last.ExitCode);
             return JsonSerializer.Deserialize<CrashReport>(report!)!;

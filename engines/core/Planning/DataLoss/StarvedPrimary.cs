@@ -4,8 +4,8 @@ using Ham4Db.Core.Model;
 namespace Ham4Db.Core.Planning;
 
 /// <summary>
-/// A primary whose commits waited and that had no replica at its last check. WAL positions and MariaDB's GTIDs include commits that
-/// still wait, so its position overstates what it has acknowledged.
+/// A primary whose commits were waiting at its last check. WAL positions and MariaDB's GTIDs include such commits, so
+/// its position overstates what it has acknowledged.
 /// </summary>
 static class StarvedPrimary
 {
@@ -21,7 +21,8 @@ static class StarvedPrimary
             return GtidSet.Empty(logged.Kind);
         }
 
-        if (!IsStarved(context) || !context.LocalReplicas.All(replica => HasKeptAll(replica, context.Old)))
+        var acknowledgers = context.LocalReplicas.Where(replica => replica.MayAcknowledge(context.Old));
+        if (!IsStarved(context) || !acknowledgers.All(replica => HasKeptAll(replica, context.Old)))
         {
             return logged;
         }
@@ -38,7 +39,10 @@ static class StarvedPrimary
 
     static bool IsStarved(FailoverContext context) =>
         context is { Kind: RecoveryKind.DeadPrimary, Old.HoldsProtectedTerm: true }
-        && context.Old.Snapshot.SemiSync is { SourceActive: true, ConnectedReplicas: 0, GoesOnAlone: false };
+        && context.Old.Snapshot.SemiSync
+            is { SourceActive: true, GoesOnAlone: false }
+                and ({ ConnectedReplicas: 0 } or { WaitingCommit: not null })
+        && LossEstimate.WhyUncertain(context) is null;
 
     // The replica that acknowledged the last commit may have starved the primary by crashing.
     static bool HasKeptAll(ClusterMember replica, ClusterMember primary) =>

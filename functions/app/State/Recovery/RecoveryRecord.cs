@@ -82,11 +82,14 @@ public sealed record RecoveryRecord : StoredRecord
     /// <summary>The acknowledgment; null until an operator gives one.</summary>
     public Acknowledgement? Acknowledgement { get; init; }
 
-    /// <summary>Whether an operator has yet to acknowledge it. A successful switchover needs no acknowledgment, because an operator requested it.</summary>
+    /// <summary>Whether an operator has yet to acknowledge it. A switchover that succeeded or was refused needs none, because an operator requested it.</summary>
     public bool AwaitsAcknowledgment() =>
         EndedAt is not null
         && Acknowledgement is null
-        && (Kind, Result) != (RecoveryKind.PlannedTakeover, RecoveryResult.Succeeded);
+        && !(
+            Kind == RecoveryKind.PlannedTakeover
+            && (Result == RecoveryResult.Succeeded || Plan is { IsExecutable: false })
+        );
 
     /// <summary>Error of a recovery that its process left open for good.</summary>
     internal const string Abandoned = "It was left open: nobody works on it any more. How far it came is in its steps.";
