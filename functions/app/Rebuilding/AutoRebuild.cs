@@ -1,6 +1,5 @@
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
-using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery;
