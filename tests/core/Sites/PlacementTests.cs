@@ -58,6 +58,21 @@ public sealed class PlacementTests
         Assert.Equal(isExecutable, plan.IsExecutable);
     }
 
+    [Fact]
+    public void A_replica_that_may_acknowledge_only_since_the_failure_does_not_stand_in_for_a_forgotten_one()
+    {
+        var fleet = PlacedFleet.Of("aaa").Dead(1);
+        fleet.Change(2, server => server with { Zone = "b" });
+
+        var plan = RecoveryPlanner.PlanDeadPrimary(
+            fleet.Topology,
+            TestFleet.Key(1),
+            new() { DataLoss = DataLossPolicy.Require }
+        );
+
+        Assert.Contains(plan.Blockers, blocker => blocker.Reason.Contains("unidentified", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(2, 1, true)]
     [InlineData(2, 2, false)]

@@ -116,6 +116,11 @@ sealed class Acknowledgers
             : member.Snapshot.SemiSync is { ReplicaEnabled: true } or { ReplicaActive: true }
                 || member.FindReplicaSide(_old) == true;
 
+    // A placement or a setting that has changed since the primary failed says nothing about who acknowledged before.
+    bool WasAcknowledging(ClusterMember member) =>
+        (member.Snapshot.SemiSync.ReplicaActive && member.FindStart() < _primary.SeenAt)
+        || (_desired.Find(member.Key)?.Seen?.Acknowledges ?? member.Snapshot.SemiSync.ReplicaEnabled);
+
     bool IsListed(ClusterMember member) => Clients.SelectMany(Identify).Any(listed => listed.Key == member.Key);
 
     IReadOnlyList<ClusterMember> Identify(ReplicationClient client) =>
@@ -151,7 +156,7 @@ sealed class Acknowledgers
             .Where(member => !_reported.IsGone(member))
             .Concat(Clients.SelectMany(Identify))
             .DistinctBy(member => member.Key)
-            .Count(member => member.IsLastCheckValid ? IsWaitedFor(member) : silent.Contains(member));
+            .Count(member => member.IsLastCheckValid ? WasAcknowledging(member) : silent.Contains(member));
         var others = Math.Max(0, _primary.SemiSync.ConnectedReplicas - accounted);
         return Enumerable.Repeat("an unidentified replication client", others);
     }
