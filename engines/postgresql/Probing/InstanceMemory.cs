@@ -7,11 +7,7 @@ namespace Ham4Db.Engines.PostgreSql.Probing;
 /// <summary>What is remembered of one instance from probe to probe.</summary>
 internal sealed class InstanceMemory
 {
-    // Histories of timelines never change.
-    private readonly ConcurrentDictionary<
-        (string System, uint Timeline),
-        IReadOnlyList<(uint Timeline, ulong End)>
-    > _histories = new();
+    private readonly ConcurrentDictionary<uint, History> _histories = new();
 
     private Beginning? _beginning;
     private CommandLine? _commandLine;
@@ -81,13 +77,24 @@ internal sealed class InstanceMemory
         return _beginning;
     }
 
-    /// <summary>The history of a timeline; null when it was not read yet.</summary>
-    public IReadOnlyList<(uint Timeline, ulong End)>? HistoryOf(string system, uint timeline) =>
-        timeline <= 1 ? [] : _histories.GetValueOrDefault((system, timeline));
+    /// <summary>
+    /// The history of a timeline; null if it was not read since the server started. Two sites can choose the same
+    /// timeline number, so a rebuilt server may have another history under that number.
+    /// </summary>
+    public IReadOnlyList<(uint Timeline, ulong End)>? HistoryOf(ServerFacts facts, uint timeline)
+    {
+        if (timeline <= 1)
+        {
+            return [];
+        }
+
+        var known = _histories.GetValueOrDefault(timeline);
+        return known?.StartedAt == facts.StartedAt ? known?.Entries : null;
+    }
 
     /// <summary>Remembers the history of a timeline.</summary>
-    public void Remember(string system, uint timeline, IReadOnlyList<(uint Timeline, ulong End)> history) =>
-        _histories[(system, timeline)] = history;
+    public void Remember(ServerFacts facts, uint timeline, IReadOnlyList<(uint Timeline, ulong End)> history) =>
+        _histories[timeline] = new History(facts.StartedAt, history);
 
     /// <summary>The names of the settings on the command line. They are read once per start, because pg_settings is slow.</summary>
     public async ValueTask<IReadOnlyList<string>> ReadCommandLineAsync(
@@ -105,6 +112,8 @@ internal sealed class InstanceMemory
 
         return known.Settings;
     }
+
+    private sealed record History(DateTimeOffset? StartedAt, IReadOnlyList<(uint Timeline, ulong End)> Entries);
 
     private sealed record CommandLine(DateTimeOffset? StartedAt, IReadOnlyList<string> Settings);
 }

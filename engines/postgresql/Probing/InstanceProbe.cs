@@ -146,7 +146,7 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
         CancellationToken cancellationToken
     )
     {
-        if (memory.HistoryOf(facts.SystemIdentifier, timeline) is { } known)
+        if (memory.HistoryOf(facts, timeline) is { } known)
         {
             return known;
         }
@@ -154,7 +154,7 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
         {
             var content = await connection.AskAsync(ProbeStatements.History(timeline), timeout, cancellationToken);
             var history = TimelineHistory.Parse(content[0][0] ?? "");
-            memory.Remember(facts.SystemIdentifier, timeline, history);
+            memory.Remember(facts, timeline, history);
             return history;
         }
         catch (PostgresException exception)
