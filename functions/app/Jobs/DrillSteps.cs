@@ -73,8 +73,12 @@ internal sealed class DrillSteps(
         var restart = await store.Restarts.FindAsync(job.ClusterId, cancellationToken);
         var isBusy =
             restart is { State: RestartState.Running }
-            || jobs.Exists(other => other.State == JobState.Running && other.Uid != job.Uid);
+            || jobs.Exists(other => other.State == JobState.Running && other.Uid != job.Uid && GoesFirst(other));
         return isBusy ? "A rolling restart or another job is running." : OperationGate.Refuse(view.State);
+
+        // Two drills that begin at the same moment would otherwise both give way.
+        bool GoesFirst(Job other) =>
+            other is not { Kind: JobKind.Drill, Drill: null } || string.CompareOrdinal(other.Uid, job.Uid) < 0;
     }
 
     // The order is recorded first and never repeated, so that no drill causes a second failure.
