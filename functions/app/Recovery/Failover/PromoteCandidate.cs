@@ -138,7 +138,7 @@ public sealed class PromoteCandidate(
             await GetReadyAsync(input, candidate, claim, wasBegun, cancellationToken);
             var returned = await CheckOldPrimaryAsync(input, wasBegun, cancellationToken);
             xid = await CheckReplayAsync(input, candidate, returned, cancellationToken);
-            RestartFence.Begin(engines, background, input.Ticket, plan.OldPrimary);
+            RestartFence.Begin(engines, background, timeline, input);
             await candidate.ChangeAsync(
                 RecoveryTimeline.Promote,
                 $"Promote {candidate.Key}: reset replication and make it writable.",

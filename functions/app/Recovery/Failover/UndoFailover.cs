@@ -147,7 +147,7 @@ public sealed class UndoFailover(
         {
             // Without its lease, a primary that the agent starts again would be suspended before it has started.
             await selfFencing.ReturnLeaseAsync(input, cancellationToken);
-            problems.AddRange(await RestartFence.UndoAsync(engines, input.Ticket, old, cancellationToken));
+            problems.AddRange(await RestartFence.UndoAsync(engines, timeline, input.Ticket, old, cancellationToken));
         }
 
         // The replicas stay cut off, or they could acknowledge commits of the old primary that its successor lacks.

@@ -1,4 +1,6 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.History;
+using Ham4Db.Functions.Recovery.Rejoin;
 using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Fencing;
@@ -10,11 +12,16 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 internal static class RestartFence
 {
     /// <summary>Asks the old primary's agent, without waiting: its host may be dead.</summary>
-    public static void Begin(EngineRegistry engines, BackgroundTasks background, EpochTicket ticket, InstanceKey key)
+    public static void Begin(
+        EngineRegistry engines,
+        BackgroundTasks background,
+        RecoveryTimeline timeline,
+        RecoveryStepInput input
+    )
     {
-        if (FindAgent(engines, key) is { } agent)
+        if (FindAgent(engines, input.Plan!.OldPrimary) is { } agent)
         {
-            background.Track(Task.Run(() => HoldAsync(agent, ticket, key)));
+            background.Track(Task.Run(() => HoldAsync(agent, timeline, input)));
         }
     }
 
@@ -50,6 +57,7 @@ internal static class RestartFence
     /// <returns>Problems to report.</returns>
     public static async Task<IReadOnlyList<string>> UndoAsync(
         EngineRegistry engines,
+        RecoveryTimeline timeline,
         EpochTicket ticket,
         InstanceKey key,
         CancellationToken cancellationToken
@@ -62,7 +70,12 @@ internal static class RestartFence
 
         try
         {
-            await agent.ReleaseAsync(key, OrderOf(ticket), cancellationToken);
+            var stopped = await timeline.BegunAsync(ticket, RejoinByRebuild.Stop, cancellationToken);
+            await (
+                stopped.Contains(key) && engines.For(key).CleanShutdown is { } shutdown
+                    ? shutdown.ResumeAsync(key, OrderOf(ticket), cancellationToken)
+                    : agent.ReleaseAsync(key, OrderOf(ticket), cancellationToken)
+            );
             return [];
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
@@ -71,11 +84,34 @@ internal static class RestartFence
         }
     }
 
-    private static async Task HoldAsync(IStandbyRebuilder agent, EpochTicket ticket, InstanceKey key)
+    private static async Task HoldAsync(IStandbyRebuilder agent, RecoveryTimeline timeline, RecoveryStepInput input)
     {
+        var (key, order) = (input.Plan!.OldPrimary, OrderOf(input.Ticket));
         try
         {
-            await agent.HoldAsync(key, OrderOf(ticket), CancellationToken.None);
+            await agent.HoldAsync(key, order, CancellationToken.None);
+            if (key.Engine != DatabaseEngine.PostgreSql || input.Request.Outage is not { IsProcessDown: true })
+            {
+                return;
+            }
+
+            // The fence does not reach a start that has begun. A standby that the failover could not stop, such as one
+            // that is starting too, would acknowledge that server's commits.
+            var old = new InstanceSnapshot { Key = key, SeenAt = default };
+            if (
+                await agent.LookAsync(old, order, CancellationToken.None) is
+                { IsStopped: false, IsStandby: false, RejoinsWhileDown: true }
+            )
+            {
+                await timeline.StepAsync(
+                    input.Ticket,
+                    RejoinByRebuild.Stop,
+                    key,
+                    $"Stop {key}, which is starting again.",
+                    () => agent.StopAsync(key, order, CancellationToken.None),
+                    CancellationToken.None
+                );
+            }
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {

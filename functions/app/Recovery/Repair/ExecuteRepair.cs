@@ -118,11 +118,7 @@ public sealed class ExecuteRepair(
                 step.Description,
                 session =>
                     step.Kind == PlanStepKind.MakeWritable
-                        ? WriteAccess.GrantAsync(
-                            instance,
-                            new WriteGrant(CommitSettings.Of(input.Plan!), claim!.EnsureAsync),
-                            cancellationToken
-                        )
+                        ? GrantAsync(instance, input.Plan!, claim!, cancellationToken)
                         : ChangeAsync(session, step, cancellationToken),
                 cancellationToken
             );
@@ -133,6 +129,19 @@ public sealed class ExecuteRepair(
         {
             return new MoveResult(exception.Message, IsLost: true);
         }
+    }
+
+    // A restart since the plan was made has discarded the settings that the plan relies on.
+    private static async Task GrantAsync(
+        EpochSession primary,
+        RecoveryPlan plan,
+        PrimaryClaim claim,
+        CancellationToken cancellationToken
+    )
+    {
+        var reopening = await primary.ReadReopeningAsync(cancellationToken);
+        var commits = reopening == CommitSettings.Unchanged ? CommitSettings.Of(plan) : reopening;
+        await WriteAccess.GrantAsync(primary, new WriteGrant(commits, claim.EnsureAsync), cancellationToken);
     }
 
     private async Task ChangeAsync(IInstanceSession session, PlanStep step, CancellationToken cancellationToken)
