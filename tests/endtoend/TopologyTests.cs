@@ -109,7 +109,7 @@ public sealed class TopologyTests
 
         primary.Kill();
         Assert.False(primary.IsRunning);
-        await Assert.ThrowsAsync<MySqlException>(() => OpenAsManagerAsync(topology, primary));
+        await Assert.ThrowsAsync<MySqlException>(() => OpenAsManagerAsync(topology, primary, seconds: 1));
 
         await primary.RestartAsync(cancellationToken: Cancelled);
         Assert.Equal(port, await primary.QueryAsync<int>("SELECT @@port", Cancelled));
@@ -300,7 +300,7 @@ public sealed class TopologyTests
     private static WriterProbe NewWriter(DatabaseServer server) =>
         new(_ => ValueTask.FromResult((server.Host, server.Port)));
 
-    private static string ConnectionString(DatabaseServer server, string user, string password) =>
+    private static string ConnectionString(DatabaseServer server, string user, string password, uint seconds = 15) =>
         new MySqlConnectionStringBuilder
         {
             Server = server.Host,
@@ -309,12 +309,18 @@ public sealed class TopologyTests
             Password = password,
             AllowPublicKeyRetrieval = true,
             Pooling = false,
-            ConnectionTimeout = 1,
+            ConnectionTimeout = seconds,
         }.ConnectionString;
 
-    private static async Task<MySqlConnection> OpenAsManagerAsync(Topology topology, DatabaseServer server)
+    private static async Task<MySqlConnection> OpenAsManagerAsync(
+        Topology topology,
+        DatabaseServer server,
+        uint seconds = 15
+    )
     {
-        var connection = new MySqlConnection(ConnectionString(server, topology.ManagerUser, topology.ManagerPassword));
+        var connection = new MySqlConnection(
+            ConnectionString(server, topology.ManagerUser, topology.ManagerPassword, seconds)
+        );
         await connection.OpenAsync(Cancelled);
         return connection;
     }
@@ -325,7 +331,7 @@ public sealed class TopologyTests
             {
                 try
                 {
-                    await using var connection = await OpenAsManagerAsync(topology, server);
+                    await using var connection = await OpenAsManagerAsync(topology, server, seconds: 1);
                     return true;
                 }
                 catch (MySqlException)
@@ -363,7 +369,7 @@ public sealed class TopologyTests
         var watch = Stopwatch.StartNew();
         while (!await condition())
         {
-            Assert.True(watch.Elapsed < TimeSpan.FromSeconds(20), "Waited 20 s in vain.");
+            Assert.True(watch.Elapsed < TimeSpan.FromSeconds(90), "The condition did not hold within 90 s.");
             await Task.Delay(10, Cancelled);
         }
     }

@@ -42,7 +42,12 @@ public sealed class FullDiskTests : IDisposable
     public void A_fence_needs_no_disk_and_is_stored_once_there_is_space()
     {
         _store.IsFull = true;
-        var fence = new ActRequest { OperationId = "fence", Action = Protocol.Action.Fence, Epoch = 7 };
+        var fence = new ActRequest
+        {
+            OperationId = "fence",
+            Action = Protocol.Action.Fence,
+            Epoch = 7,
+        };
         Assert.Equal((null, null), _desk.Begin(fence));
         _desk.SetFence("replaced");
         _desk.End("fence", OperationStatus.OperationSucceeded, "done");

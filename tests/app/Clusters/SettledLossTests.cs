@@ -50,7 +50,12 @@ public sealed class SettledLossTests
             ExecutedGtidSet = executed,
             Risks = risk.Length > 0 ? [new SettingRisk(risk, "0", "", "")] : [],
         };
-        var demotion = new DemotedInstance { Key = Old, RecoveryUid = "failover", PromotedAt = "0-1-100" };
+        var demotion = new DemotedInstance
+        {
+            Key = Old,
+            RecoveryUid = "failover",
+            PromotedAt = "0-1-100",
+        };
 
         Assert.Equal(isProof, OldPrimaryHistory.RulesOutLoss(returned, demotion));
     }

@@ -72,10 +72,22 @@ public sealed class TermCopyTests
     [Fact]
     public void A_new_store_learns_which_replicas_an_interrupted_failover_has_stopped()
     {
-        var request = new RecoveryRequest { ClusterId = "shop", Primary = First, Replicas = [Second], Witnesses = [Second] };
+        var request = new RecoveryRequest
+        {
+            ClusterId = "shop",
+            Primary = First,
+            Replicas = [Second],
+            Witnesses = [Second],
+        };
         var failingOver = Backup with
         {
-            ActiveRecovery = new() { Uid = "failover", ClusterId = "shop", Kind = RecoveryKind.DeadPrimary, Failed = First },
+            ActiveRecovery = new()
+            {
+                Uid = "failover",
+                ClusterId = "shop",
+                Kind = RecoveryKind.DeadPrimary,
+                Failed = First,
+            },
             Work = new("failover", "lost") { Request = request },
         };
 

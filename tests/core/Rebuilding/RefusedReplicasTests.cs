@@ -37,7 +37,14 @@ public sealed class RefusedReplicasTests
     {
         var position = new BinlogCoordinates("wal", 0x100);
         var fleet = PhysicalFleet.Of(DatabaseEngine.PostgreSql);
-        fleet.Replication([3], channel => channel with { Read = position, Executed = position, UsesArchive = usesArchive });
+        fleet.Replication([3], channel =>
+            channel with
+            {
+                Read = position,
+                Executed = position,
+                UsesArchive = usesArchive,
+            }
+        );
 
         Assert.Equal(isRefused, RefusedReplicas.IsRefused(fleet[3], oldestWal));
     }
