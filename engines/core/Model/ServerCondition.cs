@@ -18,6 +18,9 @@ public sealed record ServerCondition
     /// <summary>It receives from another standby, and must become a standby before it can be promoted.</summary>
     public bool IsCascade { get; init; }
 
+    /// <summary>A standby that a primary has refused because of its WAL, which may be ahead as well as diverged.</summary>
+    public bool IsRefused { get; init; }
+
     /// <summary>Who else decides over the roles of its cluster, so that it is observed only; empty for nobody.</summary>
     public string ManagedBy { get; init; } = "";
 }

@@ -17,6 +17,10 @@ internal static class AgentStatus
     public static bool Streams(Instance instance) =>
         IsStandby(instance) && instance.Receiver is not null && StateOf(instance) == ServerState.Normal;
 
+    /// <summary>A primary has refused the standby's WAL.</summary>
+    public static bool IsRefused(Instance instance) =>
+        instance is { State: State.NeedRepair, Detail: not (Detail.Disconnected or Detail.Connecting) };
+
     /// <summary>What the state comes to.</summary>
     public static ServerState StateOf(Instance instance) =>
         instance switch

@@ -84,6 +84,7 @@ internal sealed class SnapshotBuilder(
                     AgentStatus.Describe(instance)
                     + (instance.LoginProblem.Length > 0 ? $". {AgentStatus.Clean(instance.LoginProblem)}" : ""),
                 Timeline = instance.Timeline,
+                IsRefused = AgentStatus.IsRefused(instance),
                 IsCascade = instance.Role == Role.CascadeStandby,
                 ManagedBy = AgentStatus.ManagerOf(instance),
             },
@@ -153,7 +154,8 @@ internal sealed class SnapshotBuilder(
 
     private SemiSyncStatus SemiSync()
     {
-        var isSource = _waited.Count > 0 && !_isStandby && AgentStatus.IsPrimary(instance);
+        // A server that was started without -M has the role Normal, and ignores synchronous_standby_names.
+        var isSource = _waited.Count > 0 && instance.Role == Role.Primary;
         return new SemiSyncStatus
         {
             IsAvailable = true,

@@ -84,18 +84,58 @@ internal sealed partial class OpenGaussSession
             );
         }
 
-        await DirectAsync(instance, source, cancellationToken);
-        if (await UntilAsync(now => look.Follows(key, now, source), options.FollowTimeout, cancellationToken))
+        // An agent whose server hangs does not say that the standby has a lock to change.
+        if (look.WhyNot(key, instance) is { } silence)
         {
-            if (instance.CanSetConnectionMode)
-            {
-                await _pins.ReleaseAsync(key, cancellationToken);
-            }
-            return;
+            throw new InstanceUnreachableException(silence);
         }
-        instance = await DescribeAsync(cancellationToken);
-        throw new InstanceOperationException(
-            $"{key} did not connect to {source} within {options.FollowTimeout.TotalSeconds:F0} s; its state: {AgentStatus.Describe(instance)}. Restart or rebuild it."
-        );
+
+        await DirectAsync(instance, source, cancellationToken);
+        await AwaitStreamAsync(source, cancellationToken);
+        if (instance.CanSetConnectionMode)
+        {
+            await _pins.ReleaseAsync(key, cancellationToken);
+        }
+    }
+
+    // The recovery cannot end during this wait, and neither an undo nor the next failover can begin.
+    private async Task AwaitStreamAsync(InstanceKey source, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        var wasHopeless = false;
+        while (!await UntilAsync(now => look.Follows(key, now, source), SearchTime, cancellationToken))
+        {
+            var instance = await DescribeAsync(cancellationToken);
+            var isHopeless =
+                AgentStatus.IsRefused(instance)
+                || (instance.Role != Role.CascadeStandby && await IsNoPrimaryAsync(source, cancellationToken));
+            var waited = time.GetElapsedTime(started);
+
+            // A single look can fall between two steps of a promotion.
+            if ((isHopeless && wasHopeless) || waited > options.FollowTimeout)
+            {
+                throw new InstanceOperationException(
+                    $"{key} did not connect to {source} within {waited.TotalSeconds:F0} s; its state: {AgentStatus.Describe(instance)}. Restart or rebuild it."
+                );
+            }
+
+            wasHopeless = isHopeless;
+        }
+    }
+
+    /// <summary>Whether a server's agent shows that it is down or a standby, and is not about to change that.</summary>
+    private async Task<bool> IsNoPrimaryAsync(InstanceKey server, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var instance = await look.DescribeAsync(server, options.AnswerTimeout, cancellationToken);
+            var isStandby = instance.Answers && AgentStatus.IsStandby(instance);
+            return (isStandby || instance.Process is not { Alive: true })
+                && instance is { RunningOperation: "", State: not (State.Promoting or State.WaitPromoting) };
+        }
+        catch (InstanceUnreachableException)
+        {
+            return false;
+        }
     }
 }

@@ -56,7 +56,7 @@ internal sealed class OpenGaussSetBack(
         var state = AgentStatus.DescribeState(instance);
 
         // A standby that has merely lost the new primary may have acknowledged its last commits.
-        var isExpendable = options.RebuildsOldPrimary || (order.CommitsWaited && HasDiverged(instance));
+        var isExpendable = options.RebuildsOldPrimary || (order.CommitsWaited && AgentStatus.IsRefused(instance));
         if (FollowsAnother(old.Key, instance, successor.Key) || (order.CommitsWaited && !isExpendable))
         {
             throw new InstanceOperationException($"{old.Key} does not replicate from {successor.Key}: {state}.");
@@ -137,9 +137,6 @@ internal sealed class OpenGaussSetBack(
     /// <remarks>One that is fenced may run as a standby to see whether it follows; it is not one yet.</remarks>
     protected override bool IsStandby(Instance instance) => AgentStatus.IsStandby(instance) && !instance.Fenced;
 
-    private static bool HasDiverged(Instance instance) =>
-        instance is { State: State.NeedRepair, Detail: not (Detail.Disconnected or Detail.Connecting) };
-
     // A standby takes whichever primary answers, so a newer failover can have given it another.
     private bool FollowsAnother(InstanceKey key, Instance instance, InstanceKey source) =>
         instance is { Receiver: not null, State: State.Normal } && !look.Follows(key, instance, source);
@@ -197,7 +194,7 @@ internal sealed class OpenGaussSetBack(
             options.RejoinTimeout,
             cancellationToken,
             instance =>
-                HasDiverged(instance)
+                AgentStatus.IsRefused(instance)
                 || instance.Process is not { Alive: true }
                 || FollowsAnother(key, instance, source)
         );

@@ -53,7 +53,7 @@ public sealed class OutageEvidence(
         // An instance that its agent has fenced is down, and is not pinged.
         if (instance.Member is { IsLastCheckValid: true, Snapshot.Condition.State: ServerState.Fenced })
         {
-            return new PrimaryOutage { IsProcessDown = true };
+            return new PrimaryOutage { IsProcessDown = true, IsConfirmedDown = true };
         }
 
         if (instance.Outage is not { } outage)

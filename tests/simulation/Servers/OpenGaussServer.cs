@@ -4,7 +4,7 @@ namespace Ham4Db.Simulator.Servers;
 
 /// <summary>
 /// openGauss 6. A standby tries every other member and takes the first primary that accepts it, unless disable_conn()
-/// limits it. Standbys copy their primary's settings. A promotion writes no record and repoints no standby.
+/// limits it. Standbys copy their primary's settings, except for synchronous_standby_names. A promotion writes no record and repoints no standby.
 /// </summary>
 internal sealed class OpenGaussServer(World world, Host host, Setup setup) : WalServer(world, host, setup)
 {
@@ -77,7 +77,6 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
     public override void Receive(Link link, IReadOnlyList<Entry> entries, int end)
     {
         var source = (OpenGaussServer)link.Source;
-        SetStandbyNames(source.StandbyNames);
         SetDefaultReadOnly(source.IsDefaultReadOnly);
         base.Receive(link, entries, end);
     }

@@ -40,9 +40,7 @@ static class CandidateEligibility
         {
             return (ExclusionCause.Maintenance, "It is under maintenance.");
         }
-        // An openGauss primary with stale data refuses the very standby that has what it lost.
-        var isHeir = context.Old.LostAtRestart is { Length: > 0 } lost && lost == replication.RetrievedGtidSet;
-        if (WhyNotInItsCondition(snapshot.Condition, isHeir) is { } condition)
+        if (WhyNotInItsCondition(snapshot.Condition, IsHeir(context.Old, member)) is { } condition)
         {
             return (ExclusionCause.ServerState, condition);
         }
@@ -133,6 +131,15 @@ static class CandidateEligibility
     /// <summary>The sentence that clients of planned takeovers look for.</summary>
     public static string NotDirect(FailoverContext context, ClusterMember member) =>
         $"The designated instance {member.Key} must be directly replicating from the primary {context.Old.Key}.";
+
+    // An openGauss primary with stale data refuses the very standbys that have what it lost. It may be down again
+    // before a probe has seen it, and its last snapshot then shows who streamed from it.
+    static bool IsHeir(ClusterMember old, ClusterMember standby) =>
+        standby.Snapshot is { Condition.IsRefused: true, Replication: { } channel }
+        && (
+            old.Snapshot.Replicas.Contains(standby.Key)
+            || (old.LostAtRestart.Length > 0 && old.LostAtRestart == channel.RetrievedGtidSet)
+        );
 
     // A cascade standby changes places with its standby first; what a server does not say plainly is not taken for well.
     static string? WhyNotInItsCondition(ServerCondition? condition, bool isHeir) =>
