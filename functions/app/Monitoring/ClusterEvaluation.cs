@@ -25,6 +25,7 @@ public sealed class ClusterEvaluation(
     HealthAnnouncer health,
     PrimaryWatch primaries,
     DemotionReview demotions,
+    StalePrimaryFence stale,
     WriteFence fence,
     DetectionTrigger detections,
     ClusterStateWriter writer,
@@ -109,6 +110,9 @@ public sealed class ClusterEvaluation(
         CancellationToken cancellationToken
     )
     {
+        // A full disk does not hold this fence back.
+        await stale.RunAsync(topology, findings, cancellationToken);
+
         // What began now would go on when there is room, by what was seen long before.
         if (disk.WhyNotLately() is { } reason)
         {

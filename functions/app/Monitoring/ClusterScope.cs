@@ -37,6 +37,7 @@ public static class ClusterScope
             .AddScoped<DemotedPrimaryFencer>()
             .AddScoped<UnfencedPrimaryWatch>()
             .AddScoped<FenceRelay>()
+            .AddScoped<StalePrimaryFence>()
             .AddScoped<MonitorInbox>()
             .AddScoped<ReturnedReplicas>()
             .AddScoped<ClusterStateWriter>()

@@ -87,7 +87,7 @@ public static class PromotionGate
     {
         // The settings of a fenced primary no longer show whether its commits waited.
         var outage = new PrimaryOutage { RanUnseen = primary.Snapshot.IsReadOnly };
-        return primary.RestartedReadOnly ? null : CheckLoss(primary, outage, policy);
+        return primary.RestartedReadOnly || primary.HoldsProtectedTerm ? null : CheckLoss(primary, outage, policy);
     }
 
     /// <summary>Whether a primary that has lost its replicas acknowledges no commit.</summary>
@@ -111,13 +111,20 @@ public static class PromotionGate
         GatePolicy policy
     )
     {
+        // An earlier failover may have locked the standbys out, and its fence keeps the primary down.
+        var isReportedDown = outage is { IsConfirmedDown: true, IsProcessDown: true };
+        if (isReportedDown && primary.Snapshot.Condition?.State == ServerState.Fenced)
+        {
+            return null;
+        }
+
         if (!topology.LocalReplicasOf(primary.Key).Any(Witnesses.CannotConnect))
         {
             return NoWitness(primary.Key);
         }
 
         var witnesses = Witnesses.OfFailure(topology, primary, outage.LeaseWitnesses);
-        var isDown = primary.IsKnownDown || outage is { IsConfirmedDown: true, IsProcessDown: true };
+        var isDown = primary.IsKnownDown || isReportedDown;
         if (!policy.RequiresMajority || isDown || witnesses.Confirming.Count >= witnesses.Majority)
         {
             return null;

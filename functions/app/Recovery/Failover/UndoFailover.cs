@@ -1,6 +1,8 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
@@ -24,6 +26,7 @@ public sealed class UndoFailover(
     RecoveryTimeline timeline,
     ReplicationRestarter restarter,
     PromotionOutcomes promotions,
+    Ham4DbOptions options,
     TimeProvider time
 )
 {
@@ -187,13 +190,15 @@ public sealed class UndoFailover(
         }
     }
 
-    // Outside a protected cluster, a stale primary that was writable when the recovery began gets back what it had.
-    private static bool IsStale(RecoveryStepInput input, ClusterTopology topology, ClusterMember old)
+    // Where the policy allows a loss, a stale primary that was writable when the recovery began gets back what it had.
+    private bool IsStale(RecoveryStepInput input, ClusterTopology topology, ClusterMember old)
     {
+        var policy = Policies.DataLossOf(options, input.Request.ClusterName, input.Request.ClusterAlias);
         var staysClosed = input.Request switch
         {
             { ReplacesLiving: false } => true,
-            { Code: AnalysisCode.OutdatedPrimary } outdated => outdated.FollowsRestart || old.HoldsProtectedTerm,
+            { Code: AnalysisCode.OutdatedPrimary } outdated => outdated.FollowsRestart
+                || policy == DataLossPolicy.Require,
             _ => false,
         };
         return staysClosed && OlderState.HasLostTransactions(topology, old, input.Request.Process);
