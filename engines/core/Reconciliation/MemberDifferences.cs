@@ -148,7 +148,8 @@ internal static partial class MemberDifferences
     private static bool HasStaleConnection(ClusterMember member, ClusterTopology topology) =>
         member is { Key.Engine: not DatabaseEngine.OpenGauss, Snapshot.Replication.IsConnected: true }
         && topology.SourceOf(member.Key)
-            is { IsLastCheckValid: true, Restarts: > 0, Snapshot.UptimeSeconds: < LongestReceiverTimeoutSeconds } source
+            is { IsLastCheckValid: true, Snapshot.UptimeSeconds: < LongestReceiverTimeoutSeconds } source
+        && source is { Restarts: > 0 } or { HoldsProtectedTerm: true }
         && new ReportedClients(source.Snapshot, topology.ReplicasOf(source.Key)).IsGone(member);
 
     // MySQL and MariaDB pause for a minute between two attempts by default, and commits may be waiting for this replica.
@@ -158,7 +159,7 @@ internal static partial class MemberDifferences
                 Key.Engine: DatabaseEngine.MySql,
                 Snapshot.Replication: { Receiver: ReplicationThreadState.Other, ReceiverErrorNumber: not AccessDenied }
             }
-        && topology.SourceOf(member.Key) is { IsLastCheckValid: true, HoldsProtectedTerm: true, Restarts: > 0 } source
+        && topology.SourceOf(member.Key) is { IsLastCheckValid: true, HoldsProtectedTerm: true } source
         && source.Snapshot.UptimeSeconds is >= QuickReconnectSeconds and < LongestReceiverTimeoutSeconds
         && member.Snapshot.SeenAt >= source.FindStart() + TimeSpan.FromSeconds(QuickReconnectSeconds);
 

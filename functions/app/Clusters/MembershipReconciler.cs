@@ -238,7 +238,7 @@ public sealed class MembershipReconciler(
 
     // A source of another house, which is closed to us: it was taken up because its replicas could not reach it for a while.
     private static bool IsElsewhere(ClusterMember member, IReadOnlyList<ClusterMember> members) =>
-        member.IsUnseen
+        member is { IsUnseen: true, IsExpected: false }
         && !members.Any(m =>
             m is { IsLastCheckValid: true, Snapshot.Replication: { IsConnected: false } channel }
             && channel.Source == member.Key

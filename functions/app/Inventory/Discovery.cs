@@ -121,34 +121,32 @@ public sealed class Discovery(
         }
     }
 
-    /// <summary>Makes a former primary a member without probing it, because it may be down or suspended.</summary>
+    /// <summary>Makes a server of the agents' term a member without probing it, because it may be down or suspended.</summary>
     /// <param name="clusterId">The cluster.</param>
-    /// <param name="demotion">What is known of the server.</param>
-    /// <param name="sibling">Any member of the cluster.</param>
+    /// <param name="unseen">What is known of the server.</param>
+    /// <param name="belongs">Whether the server is the one that was meant, if it was discovered as a cluster of its own.</param>
     /// <param name="cancellationToken">Gives up.</param>
     public async Task ExpectAsync(
         string clusterId,
-        DemotedInstance demotion,
-        InstanceSnapshot sibling,
+        ClusterMember unseen,
+        Func<InstanceSnapshot, bool> belongs,
         CancellationToken cancellationToken
     )
     {
-        var directory = await store.Directory.GetAsync(cancellationToken);
-        if (directory.Find(demotion.Key) is not { } entry)
+        if (IsIgnored(unseen.Key))
         {
-            var unseen = UnseenSource.Of(demotion, sibling, time.GetUtcNow());
+            return;
+        }
+
+        var directory = await store.Directory.GetAsync(cancellationToken);
+        if (directory.Find(unseen.Key) is not { } entry)
+        {
             await AddAsync(unseen, clusterId, directory, cancellationToken);
             return;
         }
 
-        // Without a source it was discovered as a cluster of its own. One that is in use there is left alone.
         var members = await store.Members.ListAsync(entry.ClusterId, cancellationToken);
-        if (
-            entry.ClusterId != clusterId
-            && members is [{ Snapshot.IsReadOnly: true } alone]
-            && demotion.Matches(alone.Snapshot)
-            && !demotion.IsReplacedBy(alone.Snapshot)
-        )
+        if (entry.ClusterId != clusterId && members is [var alone] && belongs(alone.Snapshot))
         {
             await AddAsync(alone, clusterId, directory, cancellationToken);
             await store.Members.RemoveAsync(entry.ClusterId, alone.Key, cancellationToken);
@@ -169,7 +167,8 @@ public sealed class Discovery(
         directory = await store.Directory.GetAsync(cancellationToken);
         if (!answer.IsAlive && !directory.Contains(source.Key))
         {
-            await AddAsync(UnseenSource.Of(source, options, time.GetUtcNow()), clusterId, directory, cancellationToken);
+            var unseen = UnseenSource.Of(source, options, time.GetUtcNow()) with { IsExpected = true };
+            await AddAsync(unseen, clusterId, directory, cancellationToken);
         }
     }
 

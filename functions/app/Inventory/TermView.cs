@@ -51,13 +51,18 @@ internal static class TermView
                 IsReadOnly = true,
             }
             : Promoted(member, state);
+        if (member.IsUnseen)
+        {
+            return HasEveryWitness(member.Key, [.. members], state) ? WithDurability(snapshot, state) : snapshot;
+        }
+
         if (
             member.IsLastCheckValid
             || member.Key.Engine != DatabaseEngine.MySql
             || state
                 is not {
                     Term: { IsProtected: true } term,
-                    Desired.Durability: { Acknowledgers: > 0, Safety: { } safety } desired
+                    Desired.Durability: { Acknowledgers: > 0, Safety: not null }
                 }
             || term.Key != member.Key
         )
@@ -73,20 +78,7 @@ internal static class TermView
             || state.Demoted.Any(d => d.Key == other.Key)
         );
         var isComplete = term.Precedes(member) ? member.RestartedReadOnly : IsInheritanceKnown(state, term);
-        if (!areOthersSeen || !isComplete)
-        {
-            return snapshot;
-        }
-
-        var semiSync = snapshot.SemiSync with
-        {
-            SourceEnabled = true,
-            SourceActive = true,
-            WaitForReplicaCount = Math.Max(desired.Acknowledgers, snapshot.SemiSync.WaitForReplicaCount),
-            TimeoutMilliseconds = safety.TimeoutMilliseconds,
-            IsLossless = safety.IsLossless,
-        };
-        return snapshot with { SemiSync = semiSync };
+        return areOthersSeen && isComplete ? WithDurability(snapshot, state) : snapshot;
     }
 
     /// <summary>
@@ -126,6 +118,53 @@ internal static class TermView
             is { WasProtected: true, IsUnfenced: false } demotion
             ? demotion.PromotedAt
             : "";
+
+    private static InstanceSnapshot WithDurability(InstanceSnapshot primary, ClusterState state)
+    {
+        var desired = state.Desired.Durability;
+        var semiSync = primary.SemiSync with
+        {
+            IsAvailable = true,
+            SourceEnabled = true,
+            SourceActive = true,
+            WaitForReplicaCount = Math.Max(desired.Acknowledgers, primary.SemiSync.WaitForReplicaCount),
+            SynchronousStandbyNames = desired.StandbyNames,
+            TimeoutMilliseconds = desired.Safety?.TimeoutMilliseconds ?? 0,
+            IsLossless = desired.Safety?.IsLossless ?? true,
+        };
+        return primary with { SemiSync = semiSync };
+    }
+
+    // A new store knows a dead primary only from the agents' term, so every other member of that term must respond.
+    private static bool HasEveryWitness(InstanceKey primary, List<ClusterMember> members, ClusterState state)
+    {
+        if (
+            state is not { Term: { IsProtected: true } term, Desired.Durability.Acknowledgers: > 0 }
+            || term.Key != primary
+        )
+        {
+            return false;
+        }
+
+        var replicas = members.FindAll(member => member is { IsLastCheckValid: true, Snapshot.IsReplica: true });
+        var areAllSeen = state
+            .Desired.Members.Select(entry => entry.Key)
+            .Where(key => key != primary && state.FindSite(key) == state.FindSite(primary))
+            .Except(state.Demoted.Select(demoted => demoted.Key))
+            .All(key => replicas.Exists(replica => replica.Key == key));
+
+        // Its predecessor acknowledged the commits that it inherited, and no replica may have fetched them yet.
+        var isInheritanceSafe =
+            term.Inherited.Length == 0
+                ? state.Demoted.All(demoted => demoted.Key == primary)
+                : replicas.Exists(replica => Holds(replica.Snapshot, term.Inherited));
+        return areAllSeen && isInheritanceSafe;
+    }
+
+    private static bool Holds(InstanceSnapshot server, string transactions) =>
+        GtidSet.TryParse(server.GtidKind, transactions, out var wanted)
+        && GtidSet.TryParse(server.GtidKind, server.ExecutedGtidSet, out var held)
+        && held.Contains(wanted);
 
     // A switchover restarts its old primary as a replica too, and so may an operator who promotes another server.
     private static bool IsReverted(ClusterMember restarted, IEnumerable<ClusterMember> members, ClusterState state)

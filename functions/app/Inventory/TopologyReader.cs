@@ -158,11 +158,12 @@ public sealed class TopologyReader(
                     ScheduledEvents = KnownEvent.Merge(member.Snapshot.ScheduledEvents, snapshot.ScheduledEvents),
                     ServerNumber = OwnNumber(member.Snapshot, snapshot),
                     Replicas = IsFencedPrimary(member.Snapshot, snapshot)
-                        ? member.Snapshot.Replicas
+                        ? [.. member.Snapshot.Replicas.Union(snapshot.Replicas)]
                         : snapshot.Replicas,
-                    SemiSync = IsFencedPrimary(member.Snapshot, snapshot)
-                        ? member.Snapshot.SemiSync
-                        : snapshot.SemiSync,
+                    SemiSync =
+                        IsFencedPrimary(member.Snapshot, snapshot) && !snapshot.SemiSync.SourceEnabled
+                            ? member.Snapshot.SemiSync
+                            : snapshot.SemiSync,
                 },
                 IsLastCheckValid = true,
                 IsLastCheckPartial = false,
@@ -212,7 +213,7 @@ public sealed class TopologyReader(
 
     // A fenced openGauss is down and shows no settings, but its standbys and whether its commits waited still decide what is lost.
     private static bool IsFencedPrimary(InstanceSnapshot before, InstanceSnapshot now) =>
-        !before.IsReplica && now is { Condition.State: ServerState.Fenced, SemiSync.SourceEnabled: false };
+        !before.IsReplica && now.Condition?.State == ServerState.Fenced;
 
     // The process that gave it another for a while may have died, or be another than this.
     private static long OwnNumber(InstanceSnapshot before, InstanceSnapshot now) =>
@@ -327,6 +328,7 @@ public sealed class TopologyReader(
             IsRebuilding = isRebuilding,
             IsDonor = state.IsDonor(member.Key),
             HoldsTerm = state.Term?.Key == member.Key,
+            IsExpected = member.IsExpected || state.Term?.Key == member.Key,
             InheritedGtidSet = state.Term?.Key == member.Key ? state.Term.Inherited : "",
             FinalGtidSet = TermView.FindFinalSet(member.Key, state),
             PredatesTerm = state.Term is { } latest && latest.Key != member.Key && !latest.Precedes(member),

@@ -1,5 +1,4 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Inventory;
 
@@ -42,23 +41,34 @@ public static class UnseenSource
         };
     }
 
-    /// <summary>Makes it of a demotion that the agents have kept. It had at least what its successor took over.</summary>
-    public static ClusterMember Of(DemotedInstance demotion, InstanceSnapshot sibling, DateTimeOffset now) =>
+    /// <summary>Makes it of the agents' term.</summary>
+    /// <param name="key">The server.</param>
+    /// <param name="held">Transactions that it is known to have had.</param>
+    /// <param name="heldAt">When it had them (UTC).</param>
+    /// <param name="sibling">Any member of the cluster.</param>
+    /// <param name="now">The time (UTC).</param>
+    public static ClusterMember Of(
+        InstanceKey key,
+        string held,
+        DateTimeOffset heldAt,
+        InstanceSnapshot sibling,
+        DateTimeOffset now
+    ) =>
         new()
         {
             Snapshot = new InstanceSnapshot
             {
-                Key = demotion.Key,
-                SeenAt = demotion.At,
+                Key = key,
+                SeenAt = heldAt,
                 Flavor = sibling.Flavor,
                 Version = sibling.Version,
                 LogBin = true,
                 GtidKind = sibling.GtidKind,
-                ExecutedGtidSet = demotion.PromotedAt,
+                ExecutedGtidSet = held,
             },
             IsLastCheckValid = false,
             LastChecked = now,
-            LastCheckError = "The former primary has not responded to this manager.",
+            LastCheckError = "The server has not responded to this manager.",
             IsUnseen = true,
             IsExpected = true,
         };

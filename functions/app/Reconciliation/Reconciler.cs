@@ -29,6 +29,7 @@ public sealed class Reconciler(
     WriteFence fence,
     EngineRegistry engines,
     AgentTerms terms,
+    TermExchange exchange,
     StartThrottle starts,
     GlobalSwitchCache globalSwitch,
     Ham4DbOptions options,
@@ -179,11 +180,15 @@ public sealed class Reconciler(
             return owed;
         }
 
-        return TermLearner.Learn(
-            cluster.State,
-            topology,
-            await JudgeProtectionAsync(record, topology, cancellationToken)
-        );
+        var state = cluster.State;
+        var term = TermLearner.Learn(state, topology, await JudgeProtectionAsync(record, topology, cancellationToken));
+        if (term is not { IsProtected: true } || state.TermRevision > 0)
+        {
+            return term;
+        }
+
+        var isKept = await exchange.TryEstablishAsync(state with { Term = term, Desired = topology.Desired });
+        return isKept ? term : term with { IsProtected = state.Term is { IsProtected: true } };
     }
 
     private async Task<ClusterProtection?> JudgeProtectionAsync(

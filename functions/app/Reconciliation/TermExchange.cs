@@ -15,24 +15,33 @@ public sealed class TermExchange(
     Discovery discovery,
     FleetStore store,
     BackgroundTasks background,
-    StartThrottle starts
+    StartThrottle starts,
+    TimeProvider time
 )
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(2);
 
+    // Agents register with a new store at their next heartbeat.
+    private static readonly TimeSpan TimeToRegister = TimeSpan.FromSeconds(20);
+
+    private readonly long _createdAt = time.GetTimestamp();
     private (long Epoch, long Revision) _seen;
     private (long Epoch, long Revision)? _saved;
     private int _asked;
     private int _heard;
     private bool _isLearned;
+    private bool _hasSeenCopy;
     private Task _saving = Task.CompletedTask;
 
     private List<InstanceKey> Members => [.. cluster.Instances.Keys.Order()];
 
     private bool HasAgents =>
-        store.DetachedSince is null
-        && cluster.Instances.Keys.Count(key => agents.Find(key) is not null) * 2 > cluster.Instances.Count;
+        store.DetachedSince is null && cluster.Instances.Keys.Any(key => agents.Find(key) is not null);
+
+    /// <summary>Whether the store has no term, and the agents may yet show that the cluster has one.</summary>
+    public bool MayBeUnlearned() =>
+        cluster.State.Term is null && (_hasSeenCopy || time.GetElapsedTime(_createdAt) < TimeToRegister);
 
     /// <summary>Whether the agents have to be asked before anything is decided.</summary>
     public bool IsReadDue()
@@ -41,7 +50,13 @@ public sealed class TermExchange(
         var version = TermCopy.VersionOf(cluster.State);
         _isLearned &= version.CompareTo(_seen) >= 0 && cluster.Instances.Count <= _asked;
         _seen = version;
-        return !_isLearned && HasAgents && starts.May($"read-term:{version}:{cluster.Instances.Count}");
+        if (_isLearned || !HasAgents)
+        {
+            return false;
+        }
+
+        var registered = cluster.Instances.Keys.Count(key => agents.Find(key) is not null);
+        return starts.May($"read-term:{version}:{cluster.Instances.Count}:{registered}");
     }
 
     /// <summary>Asks the agents, and stores their term if it is newer.</summary>
@@ -50,6 +65,7 @@ public sealed class TermExchange(
     {
         var members = Members;
         var copies = await terms.ReadAsync(cluster.Id, members, ReadTimeout);
+        _hasSeenCopy |= copies.Values.Any(kept => kept?.Term is { IsProtected: true });
         await ExpectPrimaryAsync(copies, cancellationToken);
         if (TermCopy.FindNewest(copies) is { } copy && TermCopy.IsNewer(copy, cluster.State))
         {
@@ -73,6 +89,21 @@ public sealed class TermExchange(
         }
     }
 
+    /// <summary>Gives the agents their first copy, before the store may call the cluster protected.</summary>
+    /// <returns>Whether a majority has it.</returns>
+    public async Task<bool> TryEstablishAsync(ClusterState protectedState)
+    {
+        if (!_isLearned)
+        {
+            return false;
+        }
+
+        var members = Members;
+        var first = protectedState with { TermRevision = protectedState.TermRevision + 1 };
+        var saving = await terms.SaveAsync(cluster.Id, first, members, SaveTimeout);
+        return saving.Count(saved => saved is { IsCompletedSuccessfully: true, Result: true }) * 2 > members.Count;
+    }
+
     // A replica does not show that it has lost its primary while its receiver is stopped or has yet to time out.
     private async Task ExpectPrimaryAsync(
         IReadOnlyDictionary<InstanceKey, ClusterState?> copies,
@@ -94,11 +125,24 @@ public sealed class TermExchange(
 
     private async Task AdoptAsync(ClusterState copy, DurableTaskClient client, CancellationToken cancellationToken)
     {
-        // An interrupted recovery is resumed at once, and needs its old primary as a member.
+        // An interrupted recovery is resumed at once, and needs its old primary and its candidate as members.
         var sibling = cluster.Instances[Members[0]].Member.Snapshot;
-        foreach (var demotion in copy.Demoted.Where(demoted => !discovery.IsIgnored(demoted.Key)))
+        var now = time.GetUtcNow();
+        foreach (var demotion in copy.Demoted)
         {
-            await discovery.ExpectAsync(cluster.Id, demotion, sibling, cancellationToken);
+            // A former primary that is in use as a cluster of its own is left alone.
+            await discovery.ExpectAsync(
+                cluster.Id,
+                UnseenSource.Of(demotion.Key, demotion.PromotedAt, demotion.At, sibling, now),
+                server => server.IsReadOnly && demotion.Matches(server) && !demotion.IsReplacedBy(server),
+                cancellationToken
+            );
+        }
+
+        if ((copy.ActiveRecovery ?? copy.Unsettled?.Recovery) is { Plan.Candidate: { } candidate } recovery)
+        {
+            var unseen = UnseenSource.Of(candidate, held: "", recovery.StartedAt, sibling, now);
+            await discovery.ExpectAsync(cluster.Id, unseen, belongs: _ => true, cancellationToken);
         }
 
         await CallClusterEntity.CallAsync<bool>(

@@ -6,6 +6,8 @@ namespace Ham4Db.Simulator.Commands;
 /// <summary>./bench.sh simulate</summary>
 internal sealed class SimulateCommand : Command
 {
+    private const int SearchedSeeds = 100_000;
+
     private readonly Option<int> _seed = Number("--seed", "The first seed.", standard: 1, most: 1_000_000_000);
     private readonly Option<int> _rounds = Number(
         "--rounds",
@@ -20,6 +22,10 @@ internal sealed class SimulateCommand : Command
         most: 256
     );
     private readonly Option<SimEngine?> _engine = new("--engine") { Description = "Skips the seeds of other engines." };
+    private readonly Option<FaultKind?> _fault = new("--fault")
+    {
+        Description = "Skips the seeds that do not draw this fault.",
+    };
     private readonly Option<bool> _protected = new("--protected")
     {
         Description = "Skips the seeds of unprotected clusters.",
@@ -38,7 +44,7 @@ internal sealed class SimulateCommand : Command
     public SimulateCommand()
         : base("simulate", "Plays the rounds that consecutive seeds draw. The exit code is 1 after any violation.")
     {
-        Option[] options = [_seed, _rounds, _jobs, _engine, _protected, _first, _only, _transcripts];
+        Option[] options = [_seed, _rounds, _jobs, _engine, _fault, _protected, _first, _only, _transcripts];
         Array.ForEach(options, Options.Add);
         SetAction(Run);
     }
@@ -62,15 +68,18 @@ internal sealed class SimulateCommand : Command
     private int Run(ParseResult arguments)
     {
         var engine = arguments.GetValue(_engine);
+        var kind = arguments.GetValue(_fault);
         var seeds = arguments.GetValue(_only) is [_, ..] chosen
             ? chosen
             : Enumerable.Range(arguments.GetValue(_seed), int.MaxValue - arguments.GetValue(_seed));
         var transcripts = arguments.GetValue(_transcripts);
-        var scenarios = seeds
-            .Select(ScenarioDrawer.Draw)
-            .Where(scenario => engine is null || scenario.Setup.Engine == engine)
-            .Where(scenario => !arguments.GetValue(_protected) || scenario.Setup.IsProtected)
-            .Take(arguments.GetValue(_rounds));
+        if (!seeds.Take(SearchedSeeds).Select(ScenarioDrawer.Draw).Any(IsWanted))
+        {
+            Console.Error.WriteLine("No seed matches --engine, --fault and --protected.");
+            return SimulatorCommands.BadInput;
+        }
+
+        var scenarios = seeds.Select(ScenarioDrawer.Draw).Where(IsWanted).Take(arguments.GetValue(_rounds));
         var campaign = new Campaign(
             arguments.GetValue(_jobs),
             transcripts is null ? Detail.None : Detail.EventsAndLogs
@@ -90,6 +99,11 @@ internal sealed class SimulateCommand : Command
 
         Console.WriteLine($"To see what happened: ./bench.sh replay {failed.Seed}");
         return 1;
+
+        bool IsWanted(Scenario scenario) =>
+            (engine is null || scenario.Setup.Engine == engine)
+            && (kind is null || scenario.Faults.Any(fault => fault.Kind == kind))
+            && (!arguments.GetValue(_protected) || scenario.Setup.IsProtected);
 
         void Report(RoundResult result)
         {

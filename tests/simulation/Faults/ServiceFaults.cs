@@ -44,6 +44,7 @@ internal sealed class ServiceFaults(Site site, Backups backups)
                 () => { }
             ),
             FaultKind.RestoreStore => RestoreStoreAsync(blow),
+            FaultKind.LoseStore => LoseStoreAsync(blow),
             _ => throw new NotSimulatedException($"The fault {blow.Kind}"),
         };
     }
@@ -95,6 +96,26 @@ internal sealed class ServiceFaults(Site site, Backups backups)
             owner.Process?.Kill();
             backups.Restore(Backups.StoreOf(site), blow.Fault);
             (owner as Managers.Manager)?.DeleteRuntime();
+        }
+    }
+
+    // The managers are installed again, with nothing but their configuration.
+    private Task LoseStoreAsync(Blow blow)
+    {
+        site.Managers.ForEach(manager => manager.StartBlockers++);
+        return blow.DuringAsync("the managers are lost with their store; they stay down", Lose, () =>
+            site.Managers.ForEach(manager => manager.StartBlockers--)
+        );
+
+        void Lose()
+        {
+            foreach (var manager in site.Managers)
+            {
+                manager.Process?.Kill();
+                manager.DeleteRuntime();
+            }
+
+            Backups.StoreOf(site).Clear();
         }
     }
 }

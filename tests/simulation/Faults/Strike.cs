@@ -32,7 +32,8 @@ internal sealed record Strike(FaultKind Kind, Server Server, TimeSpan BeganAt)
                 or FaultKind.StepManagerClock
                 or FaultKind.StallStore
                 or FaultKind.StopStore
-                or FaultKind.RestoreStore;
+                or FaultKind.RestoreStore
+                or FaultKind.LoseStore;
 
     /// <summary>It harms a server or the network between servers, so that writes may stop.</summary>
     public bool HitsCluster =>

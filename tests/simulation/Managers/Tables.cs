@@ -48,6 +48,8 @@ internal sealed class Tables
         return (etag, null);
     }
 
+    public void Clear() => (_tables, _changes) = ([], []);
+
     /// <returns>An action that puts the present content back.</returns>
     public Action TakeBackup()
     {

@@ -43,6 +43,7 @@ internal enum FaultKind
     StallStore,
     StopStore,
     RestoreStore,
+    LoseStore,
     RestartRouter,
 
     // Operators.

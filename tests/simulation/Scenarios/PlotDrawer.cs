@@ -16,6 +16,7 @@ internal sealed class PlotDrawer(Dice dice, Setup setup)
             (2, LastCopy),
             (2, InterruptedSwitchover),
             (1, RestartBehindPartition),
+            (setup.Allows(FaultKind.LoseStore) ? 1 : 0, NewManagerAfterCrash),
             (setup.Allows(FaultKind.CloseAgentPorts) ? 2 : 0, ManagerLossBehindClosedPorts),
             (setup.Allows(FaultKind.CopyAgentFile) ? 1 : 0, FailoverBesideCopiedAgentFile)
         )();
@@ -87,6 +88,14 @@ internal sealed class PlotDrawer(Dice dice, Setup setup)
             Patient,
             [partition, OnPrimary(FaultKind.KillServer, after: dice.Between(1000, 7000), lasts: dice.Below(400))]
         );
+    }
+
+    // The manager ran on the primary's host, and its replacement never sees that primary.
+    private Plot NewManagerAfterCrash()
+    {
+        var loss = OnPrimary(FaultKind.LoseStore, after: dice.Below(2000), lasts: dice.Between(1000, 8000));
+        var kind = dice.OneOf(FaultKind.PowerFailure, FaultKind.KillServer);
+        return new(setup, [loss, OnPrimary(kind, after: dice.Below(100), lasts: dice.Between(20_000, 50_000))]);
     }
 
     private Plot ManagerLossBehindClosedPorts()

@@ -120,6 +120,9 @@ internal sealed record Setup(SimEngine Engine)
             FaultKind.StopStore => Managers > 1,
             FaultKind.DetachReplica or FaultKind.StopReplica => Engine != SimEngine.OpenGauss,
 
+            // Only a protected cluster's agents keep what the managers have decided.
+            FaultKind.LoseStore => IsProtected && Engine != SimEngine.OpenGauss,
+
             // A forced failover overrides the safeguards that the promise rests on.
             FaultKind.ForceFailover => !IsProtected,
             FaultKind.LoseZone => Zones.Count > 0,

@@ -166,7 +166,7 @@ static class PolicyObjections
         {
             yield break;
         }
-        if (old.IsUnseen)
+        if (old.IsUnseen && !ClusterTopology.CommitsWait(old.Snapshot))
         {
             yield return new(
                 BlockerCode.DataLoss,

@@ -32,7 +32,7 @@ sealed class Acknowledgers
     }
 
     /// <summary>The primary waits for standbys by name, but was not allowed to show who was connected.</summary>
-    public bool AreHidden => NamesStandbys && _primary.ReplicationClients is null;
+    public bool AreHidden => NamesStandbys && _primary.ReplicationClients is null && !_old.IsUnseen;
 
     bool NamesStandbys => _primary.SemiSync.SynchronousStandbyNames.Length > 0;
 
@@ -60,7 +60,9 @@ sealed class Acknowledgers
                 .Where(member => member is { IsLastCheckValid: true, HadNoSourceAtRestart: false })
                 .Where(member => MayForgetAtRestart(member) && IsWaitedFor(member) && !WasExcluded(member))
                 .Where(member =>
-                    member.FindStart() > _primary.SeenAt + ProbeRound || HasRestartedWithoutPrimary(member)
+                    member.FindStart() > _primary.SeenAt + ProbeRound
+                    || HasRestartedWithoutPrimary(member)
+                    || (_old.IsUnseen && !HasStreamedSinceStart(member))
                 )
                 .Select(member => member.Key),
         ];
@@ -80,7 +82,7 @@ sealed class Acknowledgers
                             Snapshot.Replication.Read.IsEmpty: true
                         }
                 )
-                .Where(member => IsWaitedFor(member) && IsListed(member))
+                .Where(member => IsWaitedFor(member) && (_old.IsUnseen || IsListed(member)))
                 .Select(member => member.Key),
         ];
 
@@ -103,6 +105,10 @@ sealed class Acknowledgers
     bool HasRestartedWithoutPrimary(ClusterMember member) =>
         _desired.Find(member.Key)?.Seen?.Restarts < member.Restarts
         && member.FindStart() + ProbeRound > _primary.SeenAt;
+
+    // A replica learns its source's server_id when it connects, and forgets it when it restarts.
+    static bool HasStreamedSinceStart(ClusterMember member) =>
+        member.Snapshot.Replication is { SourceServerNumber: not 0, RetrievedGtidSet.Length: > 0 };
 
     // The times only add suspects: a replica that ran after the primary's last report may have connected since.
     bool MayHaveAcknowledged(ClusterMember member) =>

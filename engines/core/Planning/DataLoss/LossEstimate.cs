@@ -143,7 +143,7 @@ static class LossEstimate
     static (string Text, bool IsSafe) Unknown(CandidateAssessment candidate, DurabilityClass durability)
     {
         var (old, context) = (candidate.Context.Old, candidate.Context);
-        if (old.IsUnseen)
+        if (old.IsUnseen && durability == DurabilityClass.Asynchronous)
         {
             return (
                 $"{old.Key} has never responded to Ham4Db: commits that reached no replica are lost, and their number cannot be known.",
@@ -180,7 +180,7 @@ static class LossEstimate
                 false
             );
         }
-        if (context.Policy.OldPrimaryRanUnseen || old.RanUnseen)
+        if (context.Policy.OldPrimaryRanUnseen || old is { RanUnseen: true, IsUnseen: false })
         {
             return (
                 $"{old.Key} may have kept running after its last check, and may have stopped waiting for replicas: acknowledged transactions may be lost.",

@@ -13,6 +13,11 @@ internal static class AdoptionTransitions
     /// <summary>Takes the copy under a new epoch. A recovery that was running counts as abandoned, and is resumed.</summary>
     public static ClusterState Adopt(ClusterState state, ClusterState copy, string clusterId, DateTimeOffset now)
     {
+        // A member that this store has not discovered yet may hold the only copy of a commit.
+        var undiscovered = copy.Desired.Members.Where(member => state.Desired.Find(member.Key) is null);
+        var known = state.Desired.Members.Select(member =>
+            copy.Desired.Find(member.Key) is { WasInterrupted: true } ? member with { WasInterrupted = true } : member
+        );
         var adopted = OperationGate.Abandon(state, state.ActiveOperation?.Uid ?? "", now) with
         {
             Epoch = Math.Max(state.Epoch, TermCopy.VersionOf(copy).Epoch) + 1,
@@ -21,6 +26,7 @@ internal static class AdoptionTransitions
             {
                 Durability = copy.Desired.Durability,
                 Placement = copy.Desired.Placement,
+                Members = [.. known, .. undiscovered],
             },
             TermRevision = copy.TermRevision,
             Demoted = copy.Demoted,

@@ -19,6 +19,7 @@ public sealed class RecoveryTrigger(
     StartThrottle starts,
     OutageEvidence outages,
     GateCheck gate,
+    TermExchange terms,
     Ham4DbOptions options,
     TimeProvider time,
     ThisProcess process,
@@ -209,6 +210,19 @@ public sealed class RecoveryTrigger(
             );
         }
 
+        // A restart has turned semi-synchronous replication off, and only the term says that commits have to wait.
+        if (
+            request.Kind == RecoveryKind.ReadOnlyPrimary
+            && terms.MayBeUnlearned()
+            && HasAcknowledger(request, topology)
+        )
+        {
+            return new PlanBlocker(
+                BlockerCode.NoQuorum,
+                $"{request.Primary} stays read-only until a majority of the agents has shown whether its commits must wait. To proceed anyway, run 'ham4db set-writeable {request.Primary}'."
+            );
+        }
+
         var isUnexamined = cluster.Instances.GetValueOrDefault(request.Primary) is { Unjudged: not null };
         if (request.Kind == RecoveryKind.ReadOnlyPrimary && isUnexamined)
         {
@@ -220,6 +234,9 @@ public sealed class RecoveryTrigger(
 
         return gate.Refuse(request, topology);
     }
+
+    private static bool HasAcknowledger(RecoveryRequest request, ClusterTopology topology) =>
+        topology.ReplicasOf(request.Primary).Any(replica => replica.Snapshot.SemiSync.ReplicaEnabled);
 
     private static bool AwaitsItsCopy(ClusterTopology topology, InstanceKey primary) =>
         RebuildRules.IsPausedForCopy(topology.Members[primary])

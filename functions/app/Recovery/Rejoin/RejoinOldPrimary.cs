@@ -320,13 +320,23 @@ public sealed class RejoinOldPrimary(
             throw new InstanceOperationException($"{key} is no longer known.");
         }
         var theirs = await ProbeAsync(primary, cancellationToken);
+
+        // This store has never seen the server, which had at least what its successor took over.
+        var old = member.IsUnseen
+            ? member.Snapshot with
+            {
+                ServerId = theirs.ServerId,
+                GtidKind = theirs.GtidKind,
+                ExecutedGtidSet = demotion.PromotedAt,
+            }
+            : member.Snapshot;
         return await bySetBack.RunAsync(
             ticket,
             demotion,
-            member.Snapshot,
+            old,
             theirs,
             setBackWait,
-            await history.StartedBehindAsync(member.Snapshot, theirs, demotion, cancellationToken),
+            await history.StartedBehindAsync(old, theirs, demotion, cancellationToken),
             isDown: true,
             cancellationToken
         );

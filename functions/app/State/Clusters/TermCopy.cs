@@ -17,7 +17,11 @@ public static class TermCopy
             {
                 Durability = DurabilityOf(state),
                 Placement = state.Desired.Placement,
-                Members = [.. MembersOf(state).Select(key => new DesiredMember { Key = key })],
+                Members =
+                [
+                    .. MembersOf(state)
+                        .Select(key => new DesiredMember { Key = key, WasInterrupted = IsInterrupted(state, key) }),
+                ],
             },
             TermRevision = state.TermRevision,
             Demoted = state.Demoted,
@@ -58,6 +62,7 @@ public static class TermCopy
             && DurabilityOf(before) == DurabilityOf(after)
             && before.Desired.Placement == after.Desired.Placement
             && MembersOf(before).SequenceEqual(MembersOf(after))
+            && MembersOf(after).TrueForAll(key => IsInterrupted(before, key) == IsInterrupted(after, key))
             && before
                 .Demoted.Select(demoted => demoted.Key)
                 .SequenceEqual(after.Demoted.Select(demoted => demoted.Key));
@@ -72,6 +77,10 @@ public static class TermCopy
                 .Union(state.Term is { } term ? [term.Key] : [])
                 .Order(),
         ];
+
+    // Without this, a new store would take a replica that a recovery has stopped for an operator's choice.
+    private static bool IsInterrupted(ClusterState state, InstanceKey key) =>
+        state.Desired.Find(key) is { WasInterrupted: true };
 
     // Restarts are counted by each store.
     private static DesiredDurability DurabilityOf(ClusterState state) =>
