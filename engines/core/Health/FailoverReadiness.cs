@@ -167,7 +167,11 @@ public static class FailoverReadiness
             .Members.Values.Where(member =>
                 !source.Snapshot.IsReplica && topology.SourceOf(member.Key)?.Key == source.Key
             )
-            .SelectMany(standby => LogicalSlotLoss.Risks(source.Snapshot, standby.Snapshot))
+            .SelectMany(standby =>
+                LogicalSlotLoss
+                    .Risks(source.Snapshot, standby.Snapshot)
+                    .Concat(ToolSlotGaps.Risks(source.Snapshot, standby.Snapshot))
+            )
             .Select(risk => risk.Setting)
             .Distinct();
 

@@ -105,6 +105,9 @@ public sealed record InstanceSnapshot
     /// <summary>PostgreSQL's logical replication slots; null if there are none.</summary>
     public IReadOnlyList<LogicalSlot>? LogicalSlots { get; init; }
 
+    /// <summary>The slots of backup tools that retain WAL here; null for none.</summary>
+    public IReadOnlyList<ToolSlot>? ToolSlots { get; init; }
+
     /// <summary>Semi-synchronous replication.</summary>
     public SemiSyncStatus SemiSync { get; init; } = new();
 

@@ -139,6 +139,7 @@ public static partial class RecoveryPlanner
                     s.Risks.Select(risk => new InstanceRisk(s.Key, risk))
                 ),
                 .. LogicalSlotLoss.Risks(context.Old.Snapshot, chosen.Member.Snapshot),
+                .. ToolSlotGaps.Risks(context.Old.Snapshot, chosen.Member.Snapshot),
             ],
             Alternative = requested is null
                 ? order.FirstOrDefault(c => c != chosen && c.Objections.Count == 0 && !c.IsFarBehind)?.Key

@@ -71,6 +71,7 @@ internal sealed class InstanceProbe(PostgreSqlEngineOptions options, TimeProvide
                 Risks = risks.Find(),
                 OtherManager = answers[6][0][0] ?? "",
                 LogicalSlots = SlotFacts.Logical(slots, senders),
+                ToolSlots = SlotFacts.OfTools(slots),
             };
         }
         catch (PostgresException exception)

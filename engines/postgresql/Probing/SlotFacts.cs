@@ -1,5 +1,6 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
+using Ham4Db.Engines.PostgreSql.Slots;
 
 namespace Ham4Db.Engines.PostgreSql.Probing;
 
@@ -15,6 +16,21 @@ internal sealed record SlotFacts(string Name, bool IsPhysical, bool IsActive, bo
     private bool IsUsable { get; init; }
 
     private bool IsFailover { get; init; }
+
+    /// <summary>The marked slots of backup tools and their copies, if they retain WAL, sorted by name; null for none.</summary>
+    public static IReadOnlyList<ToolSlot>? OfTools(IReadOnlyList<SlotFacts> slots)
+    {
+        var tools = slots
+            .Where(slot =>
+                slot.From > 0 && (IsCopy(slot) || slots.Any(mark => mark.Name == SlotNames.Kept + slot.Name))
+            )
+            .Select(slot => new ToolSlot(IsCopy(slot) ? slot.Name[SlotNames.Copy.Length..] : slot.Name, slot.From))
+            .OrderBy(slot => slot.Name, StringComparer.Ordinal)
+            .ToList();
+        return tools.Count == 0 ? null : tools;
+
+        static bool IsCopy(SlotFacts slot) => slot.Name.StartsWith(SlotNames.Copy, StringComparison.Ordinal);
+    }
 
     /// <summary>The persistent, valid logical slots, sorted by name; null for none.</summary>
     public static IReadOnlyList<LogicalSlot>? Logical(IReadOnlyList<SlotFacts> slots, IReadOnlyList<Sender> senders)

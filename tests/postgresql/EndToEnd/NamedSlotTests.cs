@@ -110,6 +110,9 @@ public sealed class NamedSlotTests
             "SELECT pg_walfile_name(restart_lsn + 1) FROM pg_replication_slots WHERE slot_name = 'barman'",
             Cancelled
         );
+        var slot = Assert.Single((await lab.ProbeAsync(0)).ToolSlots!);
+        var copy = Assert.Single((await lab.ProbeAsync(1)).ToolSlots!);
+        Assert.Equal(("barman", "barman"), (slot.Name, copy.Name));
         primary.Kill();
         await lab.ProbeAsync(1);
         await using (var session = await lab.OpenAsync(1))
