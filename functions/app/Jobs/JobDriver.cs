@@ -127,6 +127,11 @@ internal sealed class JobDriver(
                 "Every server was restarted.",
                 time.GetUtcNow()
             ),
+            { State: RestartState.Cancelled } => job.End(
+                JobState.Canceled,
+                "The rolling restart was canceled.",
+                time.GetUtcNow()
+            ),
             _ => throw OperationException.Refused(
                 $"The rolling restart did not complete. {restart!.Message}".TrimEnd()
             ),

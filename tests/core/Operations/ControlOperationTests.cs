@@ -46,6 +46,26 @@ public class ControlOperationTests
         Assert.Contains(expected, Text(DatabaseEngine.PostgreSql, operation, dead), StringComparison.Ordinal);
 
     [Fact]
+    public void A_crashed_server_can_be_stopped_so_that_its_agent_leaves_it_down()
+    {
+        var fleet = PhysicalFleet
+            .Of(DatabaseEngine.PostgreSql)
+            .Invalid(3)
+            .Member([3], member => member with { RefusesConnections = true });
+        var request = new OperationRequest
+        {
+            Kind = "stop",
+            ClusterId = "c1",
+            Instance = PhysicalFleet.Key(3, DatabaseEngine.PostgreSql),
+        };
+
+        var plan = OperationPlanner.Plan(fleet.Topology, request, new OperationPolicy());
+
+        Assert.Empty(plan.Refusals);
+        Assert.Equal("Stop:Standby", Assert.Single(plan.Steps).Value);
+    }
+
+    [Fact]
     public void MySql_has_no_build() =>
         Assert.Contains(
             "is not an operation on MySQL",

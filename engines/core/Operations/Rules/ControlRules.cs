@@ -53,7 +53,8 @@ static class ControlRules
 
     public static void Stop(OperationContext context, OperationDraft draft)
     {
-        if (!InstanceRules.Answers(context, draft))
+        // The agent restarts a crashed server unless it is told to stop it.
+        if (!context.Instance.RefusesConnections && !InstanceRules.Answers(context, draft))
         {
             return;
         }
