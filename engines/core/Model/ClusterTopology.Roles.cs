@@ -76,6 +76,13 @@ public sealed partial class ClusterTopology
         DurabilityOf(snapshot) != DurabilityClass.Asynchronous
         || snapshot.SemiSync is { SourceEnabled: true, SourceActive: true, WaitForReplicaCount: > 0 };
 
+    /// <summary>
+    /// The members of the desired state that have been forgotten, or that a new store has not discovered. The desired
+    /// state drops them once the primary responds with all of its data.
+    /// </summary>
+    public IEnumerable<InstanceKey> FindAbsentMembers() =>
+        Desired.Members.Select(entry => entry.Key).Where(key => !Members.ContainsKey(key));
+
     ClusterMember? FindPrimary() =>
         Members
             .Values.Where(m => CanonicalKey(m.Key) == m.Key && (IsPrimary(m.Key) || IsCoPrimary(m.Key)))

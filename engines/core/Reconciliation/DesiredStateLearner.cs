@@ -33,6 +33,13 @@ public static class DesiredStateLearner
             .OfType<DesiredMember>()
             .Select(entry => Departures.Learn(entry, stored.Primary == primary.Key, topology))
             .ToList();
+
+        // A forgotten replica may have the only copy of what a fenced primary has lost.
+        if (primary is { HoldsProtectedTerm: true, LostAtRestart.Length: > 0, Snapshot.IsReadOnly: true })
+        {
+            members.AddRange(stored.Members.Where(entry => !topology.Members.ContainsKey(entry.Key)));
+        }
+
         var isSame =
             primary.Key == stored.Primary && durability == stored.Durability && members.SequenceEqual(stored.Members);
         return isSame ? known : known with { Primary = primary.Key, Durability = durability, Members = members };

@@ -106,6 +106,7 @@ public sealed class Reconciler(
             var change = new SetDesiredState(desired, cluster.State.Epoch)
             {
                 Term = term,
+                Logged = SetDesiredState.FindLogged(cluster.State, topology),
                 AgentEpoch = agentEpoch,
                 Strays = strays.ConvertAll(Demote),
             };

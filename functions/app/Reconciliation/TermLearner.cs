@@ -16,7 +16,9 @@ internal static class TermLearner
     public static Term? Learn(ClusterState state, ClusterTopology topology, ClusterProtection? protection)
     {
         var term = LearnPrimary(state, topology);
-        if (term is null || protection is null)
+
+        // While the primary is down, a member that is forgotten or undiscovered must not end what its failover relies on.
+        if (term is null || protection is null || topology.FindAbsentMembers().Any())
         {
             return term;
         }

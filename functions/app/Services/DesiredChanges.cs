@@ -23,13 +23,14 @@ internal sealed class DesiredChanges(FleetStore store, TopologyReader reader, Ti
         {
             var state = await store.States.GetAsync(clusterId, cancellationToken);
             var members = await store.Members.ListAsync(clusterId, cancellationToken);
-            var desired = change(reader.Compose(clusterId, members, state));
+            var topology = reader.Compose(clusterId, members, state);
+            var desired = change(topology);
             var isSet = await CallClusterEntity.CallAsync<bool>(
                 store,
                 caller.Client,
                 clusterId,
                 ClusterOperations.SetDesiredState,
-                new SetDesiredState(desired, state.Epoch),
+                new SetDesiredState(desired, state.Epoch) { Logged = SetDesiredState.FindLogged(state, topology) },
                 cancellationToken
             );
             if (isSet)

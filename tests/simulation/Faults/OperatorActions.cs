@@ -44,6 +44,7 @@ internal sealed class OperatorActions(Site site)
             FaultKind.RollingRestart => RestartAllAsync(blow),
             FaultKind.DetachReplica => DetachAsync(blow),
             FaultKind.StopReplica => StopReplicationAsync(blow),
+            FaultKind.ForgetServer => ForgetAsync(blow),
             _ => throw new NotSimulatedException($"The fault {blow.Kind}"),
         };
 
@@ -66,12 +67,12 @@ internal sealed class OperatorActions(Site site)
         }
     }
 
-    private Task<ApiResponse?> CallAsync(Blow blow, string path, string? body)
+    private Task<ApiResponse?> CallAsync(Blow blow, string path, string? body, string? method = null)
     {
         var manager = blow.Manager.Listening is null
             ? site.Managers.Find(one => one.Listening is not null)
             : blow.Manager;
-        return (manager ?? blow.Manager).CallAsync(path, body, RequestTimeout);
+        return (manager ?? blow.Manager).CallAsync(path, body, RequestTimeout, method);
     }
 
     /// <summary>Whether the cluster has a job that has not ended, or no manager says.</summary>
@@ -101,6 +102,20 @@ internal sealed class OperatorActions(Site site)
         {
             await World.Scheduler.DelayAsync(TimeSpan.FromSeconds(1));
         }
+    }
+
+    // The status suggests this for a server that is down. It is discovered again if it replicates after its return.
+    private async Task ForgetAsync(Blow blow)
+    {
+        var primary = World.Servers.MaxBy(server => server.Reign);
+        if (World.Servers.Find(server => server.Phase == ServerPhase.Down && server != primary) is not { } down)
+        {
+            return;
+        }
+
+        blow.Tell($"an operator forgets {down}");
+        TakenOut.Add(down);
+        await CallAsync(blow, $"instances/{down.Key()}", body: null, method: "DELETE");
     }
 
     private async Task DetachAsync(Blow blow)

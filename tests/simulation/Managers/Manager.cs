@@ -67,7 +67,7 @@ internal sealed class Manager(Site site, string name) : Daemon(site.World, site.
 
     /// <summary>Calls its API from its own host, as an operator who is logged in there.</summary>
     /// <returns>Null if it does not respond in time.</returns>
-    public Task<ApiResponse?> CallAsync(string path, string? body, TimeSpan timeout)
+    public Task<ApiResponse?> CallAsync(string path, string? body, TimeSpan timeout, string? method = null)
     {
         var nature = World.Scheduler.Nature;
         var response = new TaskCompletionSource<ApiResponse?>();
@@ -80,7 +80,9 @@ internal sealed class Manager(Site site, string name) : Daemon(site.World, site.
         var content = body is null ? null : Encoding.UTF8.GetBytes(body);
         process.Exited += Abort;
         process.Post(() =>
-            Serve(body is null ? "GET" : "POST", $"/api/v2/{path}", content, result => nature.Post(() => End(result)))
+            Serve(method ?? (body is null ? "GET" : "POST"), $"/api/v2/{path}", content, result =>
+                nature.Post(() => End(result))
+            )
         );
         return response.Task;
 

@@ -53,6 +53,7 @@ internal enum FaultKind
     RollingRestart,
     DetachReplica,
     StopReplica,
+    ForgetServer,
 
     // Zones, sites and drills.
     LoseZone,

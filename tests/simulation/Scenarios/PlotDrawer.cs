@@ -16,6 +16,7 @@ internal sealed class PlotDrawer(Dice dice, Setup setup)
             (2, LastCopy),
             (2, InterruptedSwitchover),
             (1, RestartBehindPartition),
+            (setup.Allows(FaultKind.ForgetServer) ? 1 : 0, ForgottenLastCopy),
             (setup.Allows(FaultKind.LoseStore) ? 1 : 0, NewManagerAfterCrash),
             (setup.Allows(FaultKind.CloseAgentPorts) ? 2 : 0, ManagerLossBehindClosedPorts),
             (setup.Allows(FaultKind.CopyAgentFile) ? 1 : 0, FailoverBesideCopiedAgentFile)
@@ -62,6 +63,35 @@ internal sealed class PlotDrawer(Dice dice, Setup setup)
         var kind = dice.Of((2, FaultKind.PowerFailureInRack), (1, FaultKind.KillServer));
         var crash = OnPrimary(kind, after: dice.Between(500, 2000), lasts: dice.Between(3000, 15_000));
         return new(setup with { IsBusy = true }, [cut, crash]);
+    }
+
+    // The only replica with the last commits dies and is forgotten, before or after the primary that it has starved.
+    private Plot ForgottenLastCopy()
+    {
+        var cut = OnPrimary(FaultKind.IsolateServer, after: dice.Below(1000), lasts: dice.Between(14_000, 18_000));
+        var holder = OnPrimary(FaultKind.KillServer, after: dice.Between(500, 2000), lasts: 50_000);
+        var crash = OnPrimary(FaultKind.KillServer, after: dice.Between(6000, 10_000), lasts: 36_000);
+        var forget = OnPrimary(FaultKind.ForgetServer, after: dice.Below(3000), lasts: 0);
+        return new(
+            setup with
+            {
+                SourceOf = [-1, 0, 0],
+                ReceiverTimeoutSeconds = 4,
+            },
+            [
+                cut with
+                {
+                    Target = FaultTarget.Replica,
+                    Variant = 0,
+                },
+                holder with
+                {
+                    Target = FaultTarget.Replica,
+                    Variant = 1,
+                },
+                .. dice.Chance(50) ? new[] { crash, forget } : [forget, crash],
+            ]
+        );
     }
 
     // The interruption is longer than the budget of a switchover.

@@ -123,6 +123,9 @@ internal sealed record Setup(SimEngine Engine)
             // Only a protected cluster's agents keep what the managers have decided.
             FaultKind.LoseStore => IsProtected && Engine != SimEngine.OpenGauss,
 
+            // Elsewhere, an operator who forgets a replica gives up what only it has.
+            FaultKind.ForgetServer => IsProtected && Engine != SimEngine.OpenGauss,
+
             // A forced failover overrides the safeguards that the promise rests on.
             FaultKind.ForceFailover => !IsProtected,
             FaultKind.LoseZone => Zones.Count > 0,

@@ -195,6 +195,7 @@ static class PolicyObjections
     static bool IsNothingLeftToWaitFor(FailoverContext context) =>
         context.IsOldProtectedAndStale
         && context.Topology.SiteOf(context.Old).All(member => member.IsLastCheckValid || member.Key == context.Old.Key)
+        && LossEstimate.FindAbsent(context).Count == 0
         && new Acknowledgers(context).FindUntold().Count == 0;
 
     /// <summary>A switchover stops writes, so anything that could prolong that or leave a replica behind is checked first.</summary>

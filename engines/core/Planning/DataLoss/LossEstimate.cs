@@ -104,9 +104,9 @@ static class LossEstimate
         var hasForgotten =
             context.IsOldProtectedAndStale
             || (waits ? old.LostAtRestart.Length > 0 : old is { HoldsProtectedTerm: true, RestartedReadOnly: true });
-        if (hasForgotten && context.LocalReplicas.FirstOrDefault(member => !member.IsLastCheckValid) is { } absent)
+        if (hasForgotten && FindAbsent(context) is [var absent, ..])
         {
-            return $"{absent.Key}, which may hold the only copy of a commit of {old.Key}, cannot be reached";
+            return $"{absent}, which may hold the only copy of a commit of {old.Key}, cannot be reached";
         }
 
         if (!waits)
@@ -134,6 +134,19 @@ static class LossEstimate
             ? $"{string.Join(", ", untold)} has not replayed its WAL since it restarted, and may hold the only copy"
             : null;
     }
+
+    /// <summary>
+    /// The replicas that cannot be asked. An operator may have forgotten one, or moved it to another site, since it
+    /// acknowledged its last commit.
+    /// </summary>
+    public static IReadOnlyList<InstanceKey> FindAbsent(FailoverContext context) =>
+        [
+            .. context
+                .Topology.ReplicasOf(context.Old.Key)
+                .Where(member => !member.IsLastCheckValid)
+                .Select(member => member.Key),
+            .. context.Topology.FindAbsentMembers(),
+        ];
 
     /// <summary>What the failure of an asynchronous primary has lost.</summary>
     public static string Asynchronous(ClusterMember old) =>
@@ -200,6 +213,10 @@ static class LossEstimate
                 $"{old.Key} stops waiting for replicas after {timeout} ms: if it keeps running in a network partition, the transactions that it acknowledges there are lost.",
                 false
             );
+        }
+        if (candidate.MissingFromLost is { IsEmpty: false })
+        {
+            return ("Clients may have seen those commits succeed.", false);
         }
         return
             candidate.MissingFromReachable?.IsEmpty

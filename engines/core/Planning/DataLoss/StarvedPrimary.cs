@@ -22,12 +22,18 @@ static class StarvedPrimary
         }
 
         var acknowledgers = context.LocalReplicas.Where(replica => replica.MayAcknowledge(context.Old));
-        if (!IsStarved(context) || !acknowledgers.All(replica => HasKeptAll(replica, context.Old)))
+
+        // The replica that acknowledged the last commits may be one that an operator has forgotten since.
+        if (
+            !IsStarved(context)
+            || context.Topology.FindAbsentMembers().Any()
+            || !acknowledgers.All(replica => HasKeptAll(replica, context.Old))
+        )
         {
             return logged;
         }
 
-        // Its predecessor acknowledged these, and the replicas may not have fetched them yet.
+        // Its predecessor or a former acknowledger had these, and the replicas may not have fetched them yet.
         return
             GtidSet.TryParse(logged.Kind, context.Old.InheritedGtidSet, out var inherited) && logged.Contains(inherited)
             ? inherited

@@ -15,6 +15,8 @@ public sealed class OrphanedWork(
     ILogger<OrphanedWork> logger
 )
 {
+    private static readonly TimeSpan TimeToDiscover = TimeSpan.FromSeconds(15);
+
     /// <summary>Goes on with them, or closes them.</summary>
     public async Task ResumeAsync(
         ClusterRecord record,
@@ -91,7 +93,14 @@ public sealed class OrphanedWork(
         }
 
         var demoted = state.Demoted.Where(d => d.RecoveryUid == left.Uid).Select(d => d.Key).ToList();
+
+        // A new store discovers the candidate a moment after it has taken the recovery from the agents.
+        var isCandidateAccountedFor =
+            left.Plan?.Candidate is not { } candidate
+            || topology.Members.ContainsKey(candidate)
+            || primary.LastChecked > end + TimeToDiscover;
         return demoted.Contains(primary.Key)
+            && isCandidateAccountedFor
             && topology
                 .Members.Values.Where(m => m.Key != primary.Key)
                 .All(m =>

@@ -20,7 +20,10 @@ public sealed record Term(InstanceKey Key, DateTimeOffset At) : StoredRecord
     /// <summary>When a recovery ended that may have left the primary read-only (UTC); null once it is seen writable.</summary>
     public DateTimeOffset? OwedSince { get; init; }
 
-    /// <summary>The transactions that the primary took over at its promotion; empty if they are unknown.</summary>
+    /// <summary>
+    /// The transactions that a successor must have, even if the primary's commits were waiting when it failed: what it
+    /// took over at its promotion, or had logged when the members or their placement last changed. Empty if unknown.
+    /// </summary>
     public string Inherited { get; init; } = "";
 
     /// <summary>The cluster was protected, and only failures have happened to it since.</summary>
