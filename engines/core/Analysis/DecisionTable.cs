@@ -19,7 +19,7 @@ static class DecisionTable
         new(
             DownInstance,
             "DownInstance",
-            i => i.IsDemoted && i.State == ServerState.Fenced,
+            i => i.IsDemoted && i.State == ServerState.Fenced && !(i.IsInCharge && i.IsOutdated && i.HasHeir),
             "The former primary was fenced and is down.",
             Detect
         ),

@@ -65,8 +65,16 @@ internal sealed partial class PostgreSqlSession
     /// <summary>Lets a standby that is about to come acknowledge too, where no more are there than commits wait for: it may have another name than it was expected under.</summary>
     public async Task AdmitAsync(string standby, CancellationToken cancellationToken)
     {
-        var set = StandbyNames.Parse((await ReadFactsAsync(cancellationToken)).SynchronousStandbyNames);
-        if (set.Count == 0 || set.Includes(standby) || set.Includes(ManagedStandbyNames.Marker))
+        var facts = await ReadFactsAsync(cancellationToken);
+        var set = StandbyNames.Parse(facts.SynchronousStandbyNames);
+
+        // A new list would end the fence of a stale primary.
+        if (
+            facts.AreCommitsBlocked
+            || set.Count == 0
+            || set.Includes(standby)
+            || set.Includes(ManagedStandbyNames.Marker)
+        )
         {
             return;
         }

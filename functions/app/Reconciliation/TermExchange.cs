@@ -67,7 +67,8 @@ public sealed class TermExchange(
         var copies = await terms.ReadAsync(cluster.Id, members, ReadTimeout);
         _hasSeenCopy |= copies.Values.Any(kept => kept?.Term is { IsProtected: true });
         await ExpectPrimaryAsync(copies, cancellationToken);
-        if (TermCopy.FindNewest(copies) is { } copy && TermCopy.IsNewer(copy, cluster.State))
+        var newest = TermCopy.FindNewest(copies) ?? await AskUndiscoveredAsync(copies);
+        if (newest is { } copy && TermCopy.IsNewer(copy, cluster.State))
         {
             await AdoptAsync(copy, client, cancellationToken);
             return true;
@@ -75,7 +76,8 @@ public sealed class TermExchange(
 
         _asked = members.Count;
         _heard = copies.Count;
-        _isLearned = _heard * 2 > _asked;
+        var awaitsAgents = newest is null && _hasSeenCopy && time.GetElapsedTime(_createdAt) < TimeToRegister;
+        _isLearned = _heard * 2 > _asked && !awaitsAgents;
         return false;
     }
 
@@ -102,6 +104,18 @@ public sealed class TermExchange(
         var first = protectedState with { TermRevision = protectedState.TermRevision + 1 };
         var saving = await terms.SaveAsync(cluster.Id, first, members, SaveTimeout);
         return saving.Count(saved => saved is { IsCompletedSuccessfully: true, Result: true }) * 2 > members.Count;
+    }
+
+    // A primary whose replicas are all down is discovered alone. Of several such clusters, only its own takes the term.
+    private async Task<ClusterState?> AskUndiscoveredAsync(IReadOnlyDictionary<InstanceKey, ClusterState?> copies)
+    {
+        var named = copies.Values.OfType<ClusterState>().SelectMany(copy => copy.Desired.Members);
+        List<InstanceKey> others = [.. named.Select(member => member.Key).Except(copies.Keys).Except(Members)];
+        var answers = copies.Concat(await terms.ReadAsync(cluster.Id, others, ReadTimeout)).ToDictionary();
+        return
+            TermCopy.FindNewest(answers) is { Term.Key: var primary } newest && cluster.Instances.ContainsKey(primary)
+            ? newest
+            : null;
     }
 
     // A replica does not show that it has lost its primary while its receiver is stopped or has yet to time out.

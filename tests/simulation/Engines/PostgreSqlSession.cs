@@ -189,6 +189,7 @@ internal sealed class PostgreSqlSession(PostgreSqlEngine engine, PostgreSqlServe
             set.Count > 0
             && !set.Includes(standby)
             && !set.Includes(ManagedStandbyNames.Marker)
+            && !FencedStandbyNames.IsIn(text)
             && connected.Count(set.Includes) <= set.Count
         )
         {

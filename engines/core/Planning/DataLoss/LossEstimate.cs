@@ -145,8 +145,15 @@ static class LossEstimate
                 .Topology.ReplicasOf(context.Old.Key)
                 .Where(member => !member.IsLastCheckValid)
                 .Select(member => member.Key),
-            .. context.Topology.FindAbsentMembers(),
+            .. FindRemoved(context.Topology),
         ];
+
+    /// <summary>The members that were forgotten or detached, and are therefore compared with no candidate.</summary>
+    public static IEnumerable<InstanceKey> FindRemoved(ClusterTopology topology) =>
+        topology
+            .Members.Values.Where(member => member.Snapshot.Replication is { IsDetached: true })
+            .Select(member => member.Key)
+            .Concat(topology.FindAbsentMembers());
 
     /// <summary>What the failure of an asynchronous primary has lost.</summary>
     public static string Asynchronous(ClusterMember old) =>

@@ -23,10 +23,10 @@ static class StarvedPrimary
 
         var acknowledgers = context.LocalReplicas.Where(replica => replica.MayAcknowledge(context.Old));
 
-        // The replica that acknowledged the last commits may be one that an operator has forgotten since.
+        // The replica that acknowledged the last commits may be one that an operator has removed since.
         if (
             !IsStarved(context)
-            || context.Topology.FindAbsentMembers().Any()
+            || LossEstimate.FindRemoved(context.Topology).Any()
             || !acknowledgers.All(replica => HasKeptAll(replica, context.Old))
         )
         {

@@ -29,10 +29,10 @@ public sealed class StalePrimaryFence(
     )
     {
         if (
-            topology.Primary is not { HoldsProtectedTerm: true, IsLastCheckValid: true, Snapshot: var primary }
+            topology.Primary is not { HoldsProtectedTerm: true, IsLastCheckValid: true, Snapshot: var primary } member
             || primary.IsReadOnly
             || _fenced == (primary.Key, primary.StartedAt)
-            || !findings.Any(finding => IsStale(finding, primary.Key))
+            || !findings.Any(finding => IsStale(finding, member))
             || ObserveOnly.Applies(options, topology)
         )
         {
@@ -58,6 +58,9 @@ public sealed class StalePrimaryFence(
         await cluster.AuditAsync("fence-stale-primary", primary.Key, message, cancellationToken);
     }
 
-    private static bool IsStale(Finding finding, InstanceKey primary) =>
-        finding is { Code: AnalysisCode.OutdatedPrimary, IsSkippable: false } && finding.Instance == primary;
+    // A step of the server's clock can cause the finding too, but then no restart was seen and the standbys stream.
+    private static bool IsStale(Finding finding, ClusterMember primary) =>
+        finding is { Code: AnalysisCode.OutdatedPrimary, IsSkippable: false }
+        && finding.Instance == primary.Key
+        && (primary.LostAtRestart.Length > 0 || finding.Action == FindingAction.RecoverPrimary);
 }
