@@ -62,7 +62,9 @@ public sealed class ShardSharingTests : IAsyncLifetime
         }
         var watch = Stopwatch.StartNew();
         await Task.Delay(Poll * 4, TestContext.Current.CancellationToken);
-        var periods = watch.Elapsed / Poll;
+
+        // A timer can end a fraction of a millisecond early.
+        var periods = Math.Max(4, watch.Elapsed / Poll);
         Assert.All(Servers, server => Assert.InRange(server.Looks, 1, (2 * periods) - 1));
 
         foreach (var server in Servers)

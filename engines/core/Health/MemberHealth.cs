@@ -39,6 +39,13 @@ public static class MemberHealth
             (_, member) => $"ham4db errant {member.Key}"
         ),
         new(
+            HealthCode.ReplicaNotReplicating,
+            HealthState.Degraded,
+            (_, member) => member.IsRebuildAutomatic,
+            names => $"These members are being rebuilt automatically: {names}.",
+            (facts, _) => $"ham4db rebuilds {facts.Topology.ClusterId}"
+        ),
+        new(
             HealthCode.AgentProblem,
             HealthState.Degraded,
             (facts, member) => !IsExcused(member) && facts.Topology.RunsWithoutAgent(member),

@@ -75,6 +75,10 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>A rebuild is running on it, which also counts as maintenance.</summary>
     public bool IsRebuilding { get; init; }
 
+    /// <summary>Ham4Db itself has started that rebuild, because the member had failed.</summary>
+    [JsonIgnore]
+    public bool IsRebuildAutomatic { get; init; }
+
     /// <summary>A running rebuild gets its copy from it.</summary>
     [JsonIgnore]
     public bool IsDonor { get; init; }

@@ -124,7 +124,7 @@ public sealed class Discovery(
     /// <summary>Makes a server of the agents' term a member without probing it, because it may be down or suspended.</summary>
     /// <param name="clusterId">The cluster.</param>
     /// <param name="unseen">What is known of the server.</param>
-    /// <param name="belongs">Whether the server is the one that was meant, if it was discovered as a cluster of its own.</param>
+    /// <param name="belongs">Whether a server of another cluster belongs to this one. That cluster is merged if all do.</param>
     /// <param name="cancellationToken">Gives up.</param>
     public async Task ExpectAsync(
         string clusterId,
@@ -146,10 +146,15 @@ public sealed class Discovery(
         }
 
         var members = await store.Members.ListAsync(entry.ClusterId, cancellationToken);
-        if (entry.ClusterId != clusterId && members is [var alone] && belongs(alone.Snapshot))
+        if (entry.ClusterId == clusterId || !members.All(member => belongs(member.Snapshot)))
         {
-            await AddAsync(alone, clusterId, directory, cancellationToken);
-            await store.Members.RemoveAsync(entry.ClusterId, alone.Key, cancellationToken);
+            return;
+        }
+
+        foreach (var member in members)
+        {
+            await AddAsync(member, clusterId, directory, cancellationToken);
+            await store.Members.RemoveAsync(entry.ClusterId, member.Key, cancellationToken);
         }
     }
 

@@ -5,6 +5,7 @@ using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Inventory;
@@ -326,6 +327,7 @@ public sealed class TopologyReader(
         {
             Snapshot = TermView.Granted(member, members, state),
             IsRebuilding = isRebuilding,
+            IsRebuildAutomatic = isRebuilding && state.IsRebuilding(member.Key, RecoveryRequest.AutomaticActor),
             IsDonor = state.IsDonor(member.Key),
             HoldsTerm = state.Term?.Key == member.Key,
             IsExpected = member.IsExpected || state.Term?.Key == member.Key,

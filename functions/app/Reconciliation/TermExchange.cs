@@ -112,8 +112,8 @@ public sealed class TermExchange(
         var named = copies.Values.OfType<ClusterState>().SelectMany(copy => copy.Desired.Members);
         List<InstanceKey> others = [.. named.Select(member => member.Key).Except(copies.Keys).Except(Members)];
         var answers = copies.Concat(await terms.ReadAsync(cluster.Id, others, ReadTimeout)).ToDictionary();
-        return
-            TermCopy.FindNewest(answers) is { Term.Key: var primary } newest && cluster.Instances.ContainsKey(primary)
+        var newest = TermCopy.FindNewest(answers);
+        return newest is not null && cluster.Instances.ContainsKey(FindCandidate(newest) ?? newest.Term!.Key)
             ? newest
             : null;
     }
@@ -139,24 +139,19 @@ public sealed class TermExchange(
 
     private async Task AdoptAsync(ClusterState copy, DurableTaskClient client, CancellationToken cancellationToken)
     {
-        // An interrupted recovery is resumed at once, and needs its old primary and its candidate as members.
+        // An interrupted recovery is resumed at once, and no replica may lead to its old primary or its candidate.
         var sibling = cluster.Instances[Members[0]].Member.Snapshot;
         var now = time.GetUtcNow();
-        foreach (var demotion in copy.Demoted)
+        foreach (
+            var key in copy
+                .Desired.Members.Select(member => member.Key)
+                .Where(key => key != copy.Term!.Key)
+                .Union(copy.Demoted.Select(demoted => demoted.Key))
+        )
         {
-            // A former primary that is in use as a cluster of its own is left alone.
-            await discovery.ExpectAsync(
-                cluster.Id,
-                UnseenSource.Of(demotion.Key, demotion.PromotedAt, demotion.At, sibling, now),
-                server => server.IsReadOnly && demotion.Matches(server) && !demotion.IsReplacedBy(server),
-                cancellationToken
-            );
-        }
-
-        if ((copy.ActiveRecovery ?? copy.Unsettled?.Recovery) is { Plan.Candidate: { } candidate } recovery)
-        {
-            var unseen = UnseenSource.Of(candidate, held: "", recovery.StartedAt, sibling, now);
-            await discovery.ExpectAsync(cluster.Id, unseen, belongs: _ => true, cancellationToken);
+            var demotion = copy.Demoted.FirstOrDefault(demoted => demoted.Key == key);
+            var unseen = UnseenSource.Of(key, demotion?.PromotedAt ?? "", demotion?.At ?? now, sibling, now);
+            await discovery.ExpectAsync(cluster.Id, unseen, server => Belongs(server, copy), cancellationToken);
         }
 
         await CallClusterEntity.CallAsync<bool>(
@@ -168,6 +163,18 @@ public sealed class TermExchange(
             cancellationToken
         );
     }
+
+    private static InstanceKey? FindCandidate(ClusterState copy) =>
+        (copy.ActiveRecovery ?? copy.Unsettled?.Recovery)?.Plan?.Candidate;
+
+    // A server that accepts writes elsewhere is in use as a cluster of its own, unless the recovery has promoted it.
+    private static bool Belongs(InstanceSnapshot server, ClusterState copy) =>
+        server.Key == FindCandidate(copy)
+        || (
+            server.IsReadOnly
+            && copy.Desired.Find(server.Key) is not null
+            && !copy.Demoted.Any(demoted => demoted.IsReplacedBy(server))
+        );
 
     private async Task SaveAsync(ClusterState state, List<InstanceKey> members)
     {

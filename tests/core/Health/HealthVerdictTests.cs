@@ -28,6 +28,11 @@ public sealed class HealthVerdictTests
             HealthState.Degraded,
             "replica-not-replicating"
         ),
+        ["automatic rebuild"] = (
+            fleet => fleet.Member([2], m => m with { InMaintenance = true, IsRebuildAutomatic = true }),
+            HealthState.Degraded,
+            "replica-not-replicating"
+        ),
         ["replica below a stopped one"] = (
             fleet => fleet.From(2, 3).NoApplier(2).Downtimed(2),
             HealthState.Degraded,

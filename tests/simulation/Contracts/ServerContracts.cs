@@ -119,6 +119,20 @@ internal sealed class ServerContracts(Rig rig)
         Assert.Equal(rig.Kind != SimEngine.PostgreSql, await rig.HasRowAsync(2, row: 1));
     }
 
+    public async Task A_replica_that_restarts_without_its_source_does_not_know_its_server_id()
+    {
+        await CommitsAsync(1, row: 1);
+        await rig.CompareAsync();
+        rig.Kill(1);
+        rig.Kill(2);
+        await rig.StartAsync(2);
+
+        var restarted = await rig.Engine.ProbeAsync(rig.Key(2), Rig.Patience, None);
+        var running = await rig.Engine.ProbeAsync(rig.Key(3), Rig.Patience, None);
+        Assert.Equal(0, restarted.Snapshot!.Replication!.SourceServerNumber);
+        Assert.Equal(rig.Kind != SimEngine.PostgreSql, running.Snapshot!.Replication!.SourceServerNumber != 0);
+    }
+
     public async Task A_detached_replica_receives_nothing_until_it_is_reattached()
     {
         await rig.ChangeAsync(2, (session, token) => session.DetachAsync(token));

@@ -114,7 +114,7 @@ internal static class BinlogSnapshot
         var common = new ReplicationStatus
         {
             Source = server.Key() with { Host = host },
-            SourceServerNumber = server.LastSource?.Number ?? 0,
+            SourceServerNumber = server.SourceNumber,
             User = "repl",
             Receiver = server switch
             {

@@ -17,6 +17,7 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
     private bool _acknowledgesThisConnection;
     private TimeSpan _syncedAt;
     private int _synced;
+    private SimProcess? _connectedBy;
 
     public override int Port => 3306;
 
@@ -43,6 +44,9 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
 
     /// <summary>The source that the receiver last logged in to.</summary>
     public Server? LastSource { get; private set; }
+
+    /// <summary>The server_id of that source; 0 until this process has connected to it.</summary>
+    public int SourceNumber => _connectedBy == Process ? LastSource?.Number ?? 0 : 0;
 
     public bool IsReceiving { get; private set; }
 
@@ -177,11 +181,11 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
         base.Settle();
     }
 
-    public override void OnConnected(Link link) => LastSource = link.Source;
+    public override void OnConnected(Link link) => (LastSource, _connectedBy) = (link.Source, Process);
 
     public override void OnRefused()
     {
-        LastSource = WantedSource;
+        (LastSource, _connectedBy) = (WantedSource, Process);
         StopReceiver();
         IsRefused = true;
         World.Tell($"  {this} cannot replicate from {LastSource}: error 1236");

@@ -109,8 +109,14 @@ public sealed record ClusterState : StoredRecord
         Rebuilds.Any(rebuild => rebuild.Phase < RebuildPhase.Cleanup && rebuild.Request.Donor == key);
 
     /// <summary>Whether a rebuild has reserved a server.</summary>
-    public bool IsRebuilding(InstanceKey key) =>
-        Rebuilds.Any(rebuild => rebuild.Phase != RebuildPhase.Ended && rebuild.Request.Instance == key);
+    /// <param name="key">The server.</param>
+    /// <param name="actor">Who must have started it; null for anyone.</param>
+    public bool IsRebuilding(InstanceKey key, string? actor = null) =>
+        Rebuilds.Any(rebuild =>
+            rebuild.Phase != RebuildPhase.Ended
+            && rebuild.Request.Instance == key
+            && (actor is null || rebuild.Actor == actor)
+        );
 
     /// <summary>The demotion of a server. With zones or sites, that of the last failover outlasts its rejoin, because the replicas that failed with it may return later.</summary>
     public DemotedInstance? FindDemotion(InstanceKey? key) =>
