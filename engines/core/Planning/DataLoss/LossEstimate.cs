@@ -225,6 +225,10 @@ static class LossEstimate
         {
             return ("Clients may have seen those commits succeed.", false);
         }
+        if (old.IsUnseen && candidate.MissingFromReachable is { IsEmpty: true })
+        {
+            return ($"The agents' term shows that the commits of {old.Key} waited for replicas.", true);
+        }
         return
             candidate.MissingFromReachable?.IsEmpty
             ?? (candidate.Residue == 0 && LogPositions.Received(context, candidate.Member) is not null)
