@@ -22,6 +22,9 @@ internal sealed class InstanceMemory
     /// <summary>Which kind of standby it was when it was last seen as one; unknown before.</summary>
     public Role StandbyRole { get; set; }
 
+    /// <summary>The new source for which it was last restarted after a refusal; null for none.</summary>
+    public InstanceKey? RestartedFor { get; set; }
+
     /// <summary>The directory in which it last answered; empty before. While it is down, its agent only repeats a setting.</summary>
     public string DataDirectory { get; set; } = "";
 

@@ -91,10 +91,22 @@ internal sealed partial class OpenGaussSession
         }
 
         await DirectAsync(instance, source, cancellationToken);
+        await RestartIfRefusedAsync(source, cancellationToken);
         await AwaitStreamAsync(source, cancellationToken);
         if (instance.CanSetConnectionMode)
         {
             await _pins.ReleaseAsync(key, cancellationToken);
+        }
+    }
+
+    // After one refusal, as by a stale primary, a standby tries no other source until it restarts.
+    private async Task RestartIfRefusedAsync(InstanceKey source, CancellationToken cancellationToken)
+    {
+        var memory = look.Memory(key);
+        if (memory.RestartedFor != source && AgentStatus.IsRefused(await DescribeAsync(cancellationToken)))
+        {
+            await ActAsync(AgentAction.Restart, cancellationToken);
+            memory.RestartedFor = source;
         }
     }
 

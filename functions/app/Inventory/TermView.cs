@@ -173,8 +173,14 @@ internal static class TermView
         var isReplaced =
             state.Demoted.Any(demoted => demoted.Key == restarted.Key)
             && state.ActiveRecovery?.Code != AnalysisCode.OutdatedPrimary;
+
+        // Unless its commits waited, its replicas may lack some that it still has, so an operator has to choose.
+        var isReplaceable =
+            state.Term is { IsProtected: true } || ClusterTopology.CommitsWait(restarted.BeforeReverting!.Snapshot);
         return state.Term?.Key == restarted.Key
             && !isReplaced
+            && isReplaceable
+            && !others.Exists(member => member.Snapshot.Condition?.State == ServerState.Changing)
             && others.Exists(member => member.Snapshot.Replication?.Source == restarted.Key)
             && !others.Exists(member =>
                 member is { IsLastCheckValid: true, Snapshot: { IsReadOnly: false, IsReplica: false } }

@@ -38,6 +38,9 @@ internal sealed record Setup(SimEngine Engine)
     /// <summary>The first primary's my.cnf lacks read_only.</summary>
     public bool StartsWritable { get; init; }
 
+    /// <summary>The boot script of openGauss has -M standby. No seed draws this, because every restart then fails over.</summary>
+    public bool BootsAsStandby { get; init; }
+
     /// <summary>A power failure loses the last second of the log.</summary>
     public bool SkipsSync { get; init; }
 

@@ -27,7 +27,7 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
     /// <summary>specify_connection, which survives a restart.</summary>
     public Server? PinnedTo { get; private set; }
 
-    /// <summary>A primary has refused its WAL, which gs_ctl query shows as "WAL segment removed".</summary>
+    /// <summary>A primary has refused its WAL, which gs_ctl query shows as "WAL segment removed". It tries no source until it restarts.</summary>
     public bool NeedsBuild { get; private set; }
 
     /// <summary>A standby refuses prohibit_connection while it streams or replays, and for a while after that.</summary>
@@ -36,7 +36,8 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
     /// <summary>After a restart it reports no lock until it has reached a primary.</summary>
     public bool ReportsLock { get; private set; }
 
-    public override Server? WantedSource => NeedsWal && !IsLockedOut ? _tried = PinnedTo ?? NextChannel() : null;
+    public override Server? WantedSource =>
+        NeedsWal && !IsLockedOut && !NeedsBuild ? _tried = PinnedTo ?? NextChannel() : null;
 
     public override TimeSpan ConnectRetry => TimeSpan.FromMilliseconds(200);
 
@@ -72,8 +73,6 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
         }
     }
 
-    public override void OnConnected(Link link) => NeedsBuild = false;
-
     public override void Receive(Link link, IReadOnlyList<Entry> entries, int end)
     {
         var source = (OpenGaussServer)link.Source;
@@ -90,7 +89,7 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
 
     protected override void OnStarting()
     {
-        IsStandby = StartsAsStandby;
+        IsStandby = StartsAsStandby || (Setup.BootsAsStandby && HasCrashed && !IsGrantedAtStart);
         ReportsLock = false;
         NeedsBuild = false;
     }

@@ -37,9 +37,15 @@ public sealed record Term(InstanceKey Key, DateTimeOffset At) : StoredRecord
     public bool HasRestarted(InstanceSnapshot server) =>
         server.Key == Key && Process is not null && server.StartedAt is not null && server.StartedAt != Process;
 
-    /// <summary>Whether a server is the protected primary and has restarted as a replica, as a restored backup does.</summary>
+    /// <summary>
+    /// Whether a server is the primary and has restarted as a replica. A restored backup does that in a protected
+    /// cluster, and so does every openGauss server whose boot script has -M standby.
+    /// </summary>
     public bool IsRevertedBy(InstanceSnapshot server) =>
-        IsProtected && !IsClosed && server is { IsReplica: true, IsReadOnly: true } && HasRestarted(server);
+        (IsProtected || Key.Engine == DatabaseEngine.OpenGauss)
+        && !IsClosed
+        && server is { IsReplica: true, IsReadOnly: true }
+        && HasRestarted(server);
 
     /// <summary>Whether a server is the primary, and is read-only because of a restart or an unfinished undo.</summary>
     public bool OwesWritesTo(InstanceSnapshot server) =>
