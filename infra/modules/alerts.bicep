@@ -50,7 +50,7 @@ var rules rule[] = [
     key: 'recovery-failed'
     severity: 0
     text: 'A recovery ended without having done what it was for. Its errors and steps say why; the cluster may have no primary.'
-    query: 'AppDependencies | where Name == "recovery" and tostring(Properties["ham4db.recovery.status"]) == "Failed" and ingestion_time() > ago(10m) | summarize Failed = count() | where Failed > 0'
+    query: 'AppDependencies | where Name == "recovery" and tostring(Properties["ham4db.recovery.status"]) == "Failed" and tostring(Properties["ham4db.recovery.refused"]) != "yes" and ingestion_time() > ago(10m) | summarize Failed = count() | where Failed > 0'
     // A span arrives when the recovery ends, but carries its start time.
     range: 'P2D'
     above: 0

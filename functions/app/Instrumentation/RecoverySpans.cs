@@ -83,6 +83,7 @@ internal static class RecoverySpans
             new("ham4db.recovery.kind", $"{recovery.Kind}"),
             new("ham4db.recovery.code", $"{recovery.Code}"),
             new("ham4db.recovery.status", $"{recovery.Status}"),
+            new("ham4db.recovery.refused", recovery.IsRefusedSwitchover() ? "yes" : "no"),
             new("ham4db.recovery.actor", recovery.Actor),
             new("ham4db.cluster", recovery.ClusterId),
             new("ham4db.cluster.alias", recovery.ClusterAlias),

@@ -74,6 +74,10 @@ public sealed class WriteStop(
             if (!switchover.ShutsDown)
             {
                 await FenceAsync(switchover, old, deadline.Token);
+
+                // The fence has succeeded, so only its record can have used up the budget.
+                overdue = "The store did not record the write stop";
+                deadline.Token.ThrowIfCancellationRequested();
                 overdue = $"The replicas of {old.Key} did not stop receiving";
                 await switchover.Siblings.StopReceivingAsync(deadline.Token);
                 overdue = $"{old.Key} did not report its final position";

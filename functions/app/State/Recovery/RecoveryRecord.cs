@@ -86,10 +86,11 @@ public sealed record RecoveryRecord : StoredRecord
     public bool AwaitsAcknowledgment() =>
         EndedAt is not null
         && Acknowledgement is null
-        && !(
-            Kind == RecoveryKind.PlannedTakeover
-            && (Result == RecoveryResult.Succeeded || Plan is { IsExecutable: false })
-        );
+        && !IsRefusedSwitchover()
+        && !(Kind == RecoveryKind.PlannedTakeover && Result == RecoveryResult.Succeeded);
+
+    /// <summary>Whether it is a switchover whose preflight refused it, so that nothing was changed.</summary>
+    public bool IsRefusedSwitchover() => Kind == RecoveryKind.PlannedTakeover && Plan is { IsExecutable: false };
 
     /// <summary>Error of a recovery that its process left open for good.</summary>
     internal const string Abandoned = "It was left open: nobody works on it any more. How far it came is in its steps.";
