@@ -154,7 +154,7 @@ internal sealed class SnapshotBuilder(
 
     private SemiSyncStatus SemiSync()
     {
-        // A server that was started without -M has the role Normal, and ignores synchronous_standby_names.
+        // A server in the role Normal ignores synchronous_standby_names.
         var isSource = _waited.Count > 0 && instance.Role == Role.Primary;
         return new SemiSyncStatus
         {

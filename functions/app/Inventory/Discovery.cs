@@ -5,7 +5,6 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Inventory.Hosts;
-using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.Store;
 

@@ -1,5 +1,4 @@
 using Ham4Db.Core.Analysis;
-using Ham4Db.Core.Model;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Recovery;
