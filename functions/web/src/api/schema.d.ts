@@ -1500,6 +1500,8 @@ export interface components {
             replicationClients?: null | components["schemas"]["ReplicationClient"][];
             /** @description PostgreSQL's logical replication slots; null if there are none. */
             logicalSlots?: null | components["schemas"]["LogicalSlot"][];
+            /** @description The slots of backup tools that retain WAL here; null for none. */
+            toolSlots?: null | components["schemas"]["ToolSlot"][];
             /** @description Semi-synchronous replication. */
             semiSync?: components["schemas"]["SemiSyncStatus"];
             /** @description Lag in seconds by ReplicationLagQuery, else by the server's own count; null when unknown. */
@@ -2896,6 +2898,8 @@ export interface components {
             timeline?: number;
             /** @description It receives from another standby, and must become a standby before it can be promoted. */
             isCascade?: boolean;
+            /** @description A standby that a primary has refused because of its WAL, which may be ahead as well as diverged. */
+            isRefused?: boolean;
             /** @description Who else decides over the roles of its cluster, so that it is observed only; empty for nobody. */
             managedBy?: string;
         };
@@ -3127,6 +3131,13 @@ export interface components {
             auto: boolean;
             /** @description How long writes may stop; null for the cluster's budget. */
             budgetMilliseconds?: null | number;
+        };
+        /** @description The physical slot of a backup tool on a PostgreSQL primary, or its copy on a standby. */
+        ToolSlot: {
+            /** @description The name that the tool uses. */
+            name: string;
+            /** @description The position from which it retains WAL. */
+            from: number;
         };
         /** @description An instance with those that replicate from it. */
         TopologyNode: {
