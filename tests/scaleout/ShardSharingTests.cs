@@ -55,17 +55,13 @@ public sealed class ShardSharingTests : IAsyncLifetime
         var third = await StartAsync();
         await IsSharedByAsync(first, second, third);
 
-        // A quiet time: everybody is probed once each period, and not by two.
-        foreach (var server in Servers)
+        // A slow response makes a process probe that cluster more often for a while. A second owner would keep doing so.
+        var limit = await CountProbesAsync();
+        if (Servers.Any(server => server.Looks > limit))
         {
-            server.ForgetLooks();
+            limit = await CountProbesAsync();
         }
-        var watch = Stopwatch.StartNew();
-        await Task.Delay(Poll * 4, TestContext.Current.CancellationToken);
-
-        // A timer can end a fraction of a millisecond early.
-        var periods = Math.Max(4, watch.Elapsed / Poll);
-        Assert.All(Servers, server => Assert.InRange(server.Looks, 1, (2 * periods) - 1));
+        Assert.All(Servers, server => Assert.InRange(server.Looks, 1, limit));
 
         foreach (var server in Servers)
         {
@@ -85,6 +81,21 @@ public sealed class ShardSharingTests : IAsyncLifetime
         await IsSharedByAsync(first);
         await first.StopAsync();
         Assert.All(await LeasesAsync(), lease => Assert.Equal("", lease.Owner));
+    }
+
+    /// <summary>Counts the probes of four periods, and returns one less than two owners would send in that time.</summary>
+    private async Task<double> CountProbesAsync()
+    {
+        foreach (var server in Servers)
+        {
+            server.ForgetLooks();
+        }
+        var watch = Stopwatch.StartNew();
+        await Task.Delay(Poll * 4, TestContext.Current.CancellationToken);
+
+        // A timer can end a fraction of a millisecond early.
+        var periods = Math.Max(4, watch.Elapsed / Poll);
+        return (2 * periods) - 1;
     }
 
     private async Task<ProbingProcess> StartAsync()

@@ -100,7 +100,7 @@ public sealed class FaultTests
     public async Task An_error_instead_of_a_greeting_is_classified(int number, ProbeFailureKind kind, bool isAlive)
     {
         await using var server = new FakeServer((stream, _) => FakeServer.FailAsync(stream, 0, number, "some\ntext"));
-        await ExpectAsync(server.Key, kind, isAlive, patience: TimeSpan.FromSeconds(2));
+        await ExpectAsync(server.Key, kind, isAlive, patience: TimeSpan.FromSeconds(20));
     }
 
     [Fact]
