@@ -156,7 +156,14 @@ public sealed class OpenGaussEngine : IDatabaseEngine
 
     private static ProbeFailure FailureOf(Exception exception) =>
         exception is InstanceUnreachableException unreachable
-            ? unreachable.Failure
+            ? unreachable.Failure with
+            {
+                IsOfAgent =
+                    unreachable.Failure.Kind
+                        is ProbeFailureKind.Refused
+                            or ProbeFailureKind.Disconnected
+                            or ProbeFailureKind.Timeout,
+            }
             : new(ProbeFailureKind.Error, exception.Message);
 
     // It takes something away and gives nothing: it goes by the newest epoch that the agent has heard of.

@@ -3,19 +3,10 @@ namespace Ham4Db.Core.Model;
 /// <summary>Tells a dead agent from a dead server where the manager sees the server only through its agent.</summary>
 public static class AgentAbsence
 {
-    /// <summary>Whether the port of an openGauss member's agent is closed, while the other members see its server run.</summary>
+    /// <summary>Whether an openGauss member's agent does not respond, while the other members see its server run.</summary>
     public static bool RunsWithoutAgent(this ClusterTopology topology, ClusterMember member)
     {
-        if (
-            member
-            is not {
-                Key.Engine: DatabaseEngine.OpenGauss,
-                IsLastCheckValid: false,
-                RefusesConnections: true,
-                IsKnownDown: false,
-                IsDemoted: false
-            }
-        )
+        if (member is not { IsLastCheckValid: false, LacksAgent: true, IsDemoted: false })
         {
             return false;
         }

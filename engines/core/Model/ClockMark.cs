@@ -30,6 +30,7 @@ public sealed record ClockMark(string Process, TimeSpan Offset)
             Snapshot = member.Snapshot with { SeenAt = member.Snapshot.SeenAt + step },
             LastChecked = member.LastChecked + step,
             StartedAfter = member.StartedAfter + step,
+            DownSince = member.DownSince + step,
             BinlogPositionUnchangedSince = member.BinlogPositionUnchangedSince + step,
         };
     }

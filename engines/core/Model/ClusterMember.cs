@@ -147,6 +147,12 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>Its host refused the connection of the latest probe.</summary>
     public bool RefusesConnections { get; init; }
 
+    /// <summary>Since when every probe has found its server down, by the manager's clock; null if the latest did not.</summary>
+    public DateTimeOffset? DownSince { get; init; }
+
+    /// <summary>It is probed through its agent, and the latest probe did not reach that agent.</summary>
+    public bool LacksAgent { get; init; }
+
     /// <summary>The latest probe got no answer from the server or its host.</summary>
     public bool IsSilent { get; init; }
 
@@ -168,6 +174,9 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>When its process started, by the manager's clock. A step of the server's clock distorts the uptime.</summary>
     public DateTimeOffset FindStart() =>
         StartedAfter > Snapshot.FindStart() ? StartedAfter.Value : Snapshot.FindStart();
+
+    /// <summary>Whether the latest probe found that its agent has fenced it, and therefore keeps it down.</summary>
+    public bool IsKeptDown() => IsLastCheckValid && Snapshot.Condition?.State == ServerState.Fenced;
 
     /// <summary>A usual timeout, or the longer one that this server needs.</summary>
     public TimeSpan Allow(TimeSpan usual) => Patience > usual ? Patience : usual;

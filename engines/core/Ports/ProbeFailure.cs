@@ -14,4 +14,10 @@ public sealed record ProbeFailure(ProbeFailureKind Kind, string Message, bool Is
     /// unlike a process that was killed.
     /// </summary>
     public bool IsRestarting { get; init; }
+
+    /// <summary>The agent through which the server is probed has failed, so the server itself may be running.</summary>
+    public bool IsOfAgent { get; init; }
+
+    /// <summary>Whether nothing listens at the server's own port.</summary>
+    public bool IsRefusedByServer() => Kind == ProbeFailureKind.Refused && !IsOfAgent;
 }

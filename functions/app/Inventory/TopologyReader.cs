@@ -172,6 +172,8 @@ public sealed class TopologyReader(
                 LastCheckError = "",
                 IsKnownDown = false,
                 RefusesConnections = false,
+                DownSince = null,
+                LacksAgent = false,
                 IsSilent = false,
                 RanUnseen = false,
                 DiscardedGtidSet = DiscardedRelayLog.Find(member, snapshot),
@@ -202,8 +204,13 @@ public sealed class TopologyReader(
                 LastCheckError = outcome.Failure.Message,
                 IsKnownDown = outcome.Failure.IsDown,
                 CommitWait = member.IsSilent && outcome.Failure.IsPartial ? MeasureSilence(member) : member.CommitWait,
-                RefusesConnections = outcome.Failure.Kind == ProbeFailureKind.Refused,
-                IsSilent = outcome.Failure.Kind is ProbeFailureKind.Timeout or ProbeFailureKind.UnknownHost,
+                RefusesConnections = outcome.Failure.IsRefusedByServer(),
+                DownSince = outcome.Failure.IsRefusedByServer() ? member.DownSince ?? now : null,
+                LacksAgent = outcome.Failure.IsOfAgent,
+                IsSilent =
+                    outcome.Failure
+                        is { IsOfAgent: true }
+                            or { Kind: ProbeFailureKind.Timeout or ProbeFailureKind.UnknownHost },
             };
 
     // A failover does not need a standby site, and must not wait for one that is cut off.

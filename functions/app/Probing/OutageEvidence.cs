@@ -51,7 +51,7 @@ public sealed class OutageEvidence(
     public PrimaryOutage? Describe(InstanceProbeState instance)
     {
         // An instance that its agent has fenced is down, and is not pinged.
-        if (instance.Member is { IsLastCheckValid: true, Snapshot.Condition.State: ServerState.Fenced })
+        if (instance.Member.IsKeptDown())
         {
             return new PrimaryOutage { IsProcessDown = true, IsConfirmedDown = true };
         }

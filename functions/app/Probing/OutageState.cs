@@ -65,7 +65,10 @@ public sealed class OutageState(DateTimeOffset since)
     {
         IsRestarting |= failure.IsRestarting;
         _isReportedDown = failure.IsDown;
-        var isClosed = failure.IsDown || failure.Kind is ProbeFailureKind.Refused or ProbeFailureKind.Disconnected;
+        var isClosed =
+            failure
+            is { IsDown: true }
+                or { Kind: ProbeFailureKind.Refused or ProbeFailureKind.Disconnected, IsOfAgent: false };
         _closedSince = isClosed ? _closedSince ?? now : null;
     }
 

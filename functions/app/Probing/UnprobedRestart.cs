@@ -31,7 +31,7 @@ public sealed class UnprobedRestart(DatabaseEngine engine)
         _wasAnnounced |= isAnnouncement;
         _wasWritable |= _wasDown && answer.IsAlive && answer.IsWritable != false && !isAnnouncement;
         _isSilent = _wasDown && answer.Failure is { Kind: ProbeFailureKind.Timeout };
-        if (answer.Failure is { Kind: ProbeFailureKind.Refused })
+        if (answer.Failure?.IsRefusedByServer() == true)
         {
             _wasDown = true;
         }

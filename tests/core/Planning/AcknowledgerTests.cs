@@ -64,6 +64,35 @@ public class AcknowledgerTests
         AssertVerdict(isSafe, fleet, lost, TestFleet.Key(1));
     }
 
+    [Theory]
+    [InlineData(false, false, null, true)]
+    [InlineData(false, true, null, false)]
+    [InlineData(true, false, null, false)]
+    [InlineData(true, true, -600, true)]
+    [InlineData(true, true, 30, false)]
+    public void A_replica_that_was_gone_may_have_returned_unless_it_was_seen_down_ever_since(
+        bool isProtected,
+        bool isPrimarySilent,
+        int? downSince,
+        bool isSafe
+    )
+    {
+        var fleet = TestFleet
+            .Oracle(2)
+            .Snapshot([2, 3], s => s with { ServerNumber = s.Key.Port, SemiSync = new() { ReplicaEnabled = true } })
+            .Snapshot([1], s =>
+                s with
+                {
+                    SemiSync = Waiting(1) with { ConnectedReplicas = 1 },
+                    ReplicationClients = [new() { ServerNumber = 3 }],
+                }
+            )
+            .Member([1], m => m with { HoldsProtectedTerm = isProtected, IsSilent = isPrimarySilent })
+            .Member([2], m => m with { DownSince = downSince is { } at ? TestFleet.Now.AddSeconds(at) : null });
+
+        AssertVerdict(isSafe, fleet, lost: 2, TestFleet.Key(1));
+    }
+
     [Theory, InlineData(3600, true), InlineData(5, false)]
     public void A_replica_that_restarted_since_the_last_check_proves_nothing(int uptime, bool isSafe)
     {

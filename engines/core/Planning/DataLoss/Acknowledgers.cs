@@ -15,6 +15,7 @@ sealed class Acknowledgers
     readonly InstanceSnapshot _primary;
     readonly DesiredState _desired;
     readonly IReadOnlyList<ClusterMember> _direct;
+    readonly IReadOnlyList<ClusterMember> _strays;
     readonly ReportedClients _reported;
     readonly ReportedClients _moved;
     readonly bool _isFinalKnown;
@@ -26,6 +27,10 @@ sealed class Acknowledgers
         _desired = context.Topology.Desired;
         _isFinalKnown = context.Old.FinalGtidSet.Length > 0;
         _direct = [.. context.Tree.Where(context.IsDirect)];
+        _strays =
+        [
+            .. context.Topology.SiteOf(_old).Where(member => member.Key != _old.Key && !context.IsInTree(member)),
+        ];
         _reported = new(_primary, _direct);
         // An earlier attempt may have pointed a replica at a sibling since the primary reported it.
         _moved = new(_primary, [.. context.Tree.Where(member => !context.IsDirect(member))]);
@@ -44,7 +49,11 @@ sealed class Acknowledgers
     /// <summary>Describes each possible acknowledger that is not a reachable member.</summary>
     public IReadOnlyList<string> FindUnreachable()
     {
-        var silent = _direct.Where(member => !member.IsLastCheckValid && MayHaveAcknowledged(member)).ToList();
+        var silent = _direct
+            .Where(MayHaveAcknowledged)
+            .Concat(_strays.Where(MayHaveJoined))
+            .Where(member => !member.IsLastCheckValid)
+            .ToList();
         var others = NamesStandbys ? FindOthersByName(silent) : FindOthersByCount(silent);
         return [.. silent.Select(member => member.Key.ToString()), .. others];
     }
@@ -112,7 +121,24 @@ sealed class Acknowledgers
 
     // The times only add suspects: a replica that ran after the primary's last report may have connected since.
     bool MayHaveAcknowledged(ClusterMember member) =>
-        IsWaitedFor(member) && (IsFenced || IsListed(member) || member.Snapshot.SeenAt + ProbeRound >= _primary.SeenAt);
+        IsWaitedFor(member)
+        && (
+            IsFenced
+            || IsListed(member)
+            || member.Snapshot.SeenAt + ProbeRound >= _primary.SeenAt
+            || MayHaveReturned(member)
+        );
+
+    // A replica that was gone can return on the primary's side of a partition. Where the primary was seen to crash, that
+    // leaves only the moment since its last probe, which only a protected cluster waits for.
+    bool MayHaveReturned(ClusterMember member) =>
+        (_old.HoldsProtectedTerm || _old.IsSilent) && !(member.DownSince <= _primary.SeenAt + ProbeRound);
+
+    // Its last probe may predate its rejoin or its move to this primary. A former primary needs a manager for a rejoin.
+    bool MayHaveJoined(ClusterMember member) =>
+        _old.HoldsProtectedTerm
+        && member is { HasDeparted: false } and not { IsDemoted: true, PredatesTerm: true }
+        && MayHaveReturned(member);
 
     bool IsWaitedFor(ClusterMember member) =>
         NamesStandbys
