@@ -105,6 +105,9 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
             ServesDataFolder = instance.Setup?.ServesDataFolder,
             StartsReadOnly = instance.Setup is { HasStartsReadOnly: true } setup ? setup.StartsReadOnly : null,
             CanDemote = instance.CanDemote,
+            Accounts = instance is { Engine: Engine.Opengauss, Setup.PrivilegedAccounts: var privileged }
+                ? new([.. privileged.Select(name => AgentFailures.Clean(name))])
+                : null,
             PendingRestart = AgentFailures.Clean(string.Join(' ', instance.Setup?.PendingRestart ?? [])),
         };
     }

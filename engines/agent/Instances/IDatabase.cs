@@ -25,7 +25,7 @@ internal interface IDatabase
         Task.FromResult<NextStart?>(null);
 
     /// <summary>What the cluster's protection depends on, for a server that answers; null if that is unknown.</summary>
-    Task<Setup?> InspectSetupAsync(CancellationToken cancellationToken) => Task.FromResult<Setup?>(null);
+    Task<Setup?> InspectSetupAsync(CancellationToken cancellationToken);
 
     /// <summary>Why a request cannot be taken, without looking at the database; null when it can.</summary>
     Refusal? Check(ActRequest request);

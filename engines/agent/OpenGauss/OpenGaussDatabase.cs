@@ -25,6 +25,7 @@ internal sealed class OpenGaussDatabase(
 
     private readonly ManagerDetector _manager = new(options.Database, programs, time);
     private readonly OpenGaussLook _look = new(options.Database, programs, session);
+    private readonly OpenGaussSetup _setup = new(options.Database, session, time);
     private Protocol.Channel? _lastSource;
     private string _systemIdentifier = "";
     private (string Role, long At, ControlData Data)? _control;
@@ -67,6 +68,9 @@ internal sealed class OpenGaussDatabase(
         SetControlData(instance, await ControlAsync(instance, cancellationToken));
         SetFacts(instance, facts);
         await SetReceivedAsync(instance, facts?[5], cancellationToken);
+        instance.CommitSettings = instance.Answers
+            ? await _setup.ReadSettingsAsync(postmaster, cancellationToken)
+            : null;
         instance.CanSetConnectionMode = true;
         if (instance is { Answers: true, Role: Role.Standby or Role.CascadeStandby or Role.MainStandby })
         {
@@ -96,6 +100,9 @@ internal sealed class OpenGaussDatabase(
         var port = postmaster.Process.Alive ? postmaster.Port : ReadConfiguredPort();
         return new(ControlData.Parse(control.Output).SystemIdentifier, port, null);
     }
+
+    public Task<Setup?> InspectSetupAsync(CancellationToken cancellationToken) =>
+        _setup.InspectAsync(Postmaster.Read(programs.DataFolder), cancellationToken);
 
     public Refusal? Check(ActRequest request)
     {
@@ -338,7 +345,11 @@ internal sealed class OpenGaussDatabase(
 
         return Postmaster.Read(programs.DataFolder).Process.Alive
             ? true
-            : throw new ActionFailedException($"The instance is down, so gs_ctl {verb} cannot make it '{wanted}'.");
+            : throw new ActionFailedException($"The instance is down, so gs_ctl {verb} cannot make it '{wanted}'.")
+            {
+                // It may have been promoted before it died, and then starts as a primary.
+                MayStillHappen = wasAlive && verb == "failover",
+            };
     }
 
     // Once gs_ctl has signaled the server, giving up the wait does not cancel the promotion.

@@ -27,6 +27,9 @@ public sealed record AgentFindings
     /// <summary>The agent can make a replaced PostgreSQL primary start as a standby.</summary>
     public bool CanDemote { get; init; }
 
+    /// <summary>The accounts of an openGauss server, to which no manager connects.</summary>
+    public AccountAudit? Accounts { get; init; }
+
     /// <summary>The settings of a MySQL or MariaDB server that a restart would change, separated by spaces.</summary>
     public string PendingRestart { get; init; } = "";
 }

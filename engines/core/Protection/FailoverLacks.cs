@@ -45,16 +45,7 @@ internal static class FailoverLacks
     {
         foreach (var key in facts.Servers.Select(server => server.Key))
         {
-            if (key.Engine == DatabaseEngine.OpenGauss)
-            {
-                yield return new(
-                    LackCode.SelfFencingUnsupported,
-                    "Self-fencing is not proven on openGauss, so its clusters cannot be protected yet.",
-                    "There is no remedy in this release. Fix the other lacks to reduce the risk.",
-                    [key]
-                );
-            }
-            else if (facts.SetupOf(key) is { LeaseWitnesses: null })
+            if (facts.SetupOf(key) is { LeaseWitnesses: null })
             {
                 yield return new(
                     LackCode.SelfFencingOff,

@@ -49,7 +49,8 @@ internal static class Remedies
         server.Key.Engine switch
         {
             DatabaseEngine.MySql => SetGlobal($"rpl_semi_sync_{Source(server)}_wait_no_{Replica(server)}=ON"),
-            DatabaseEngine.OpenGauss => "Set most_available_sync=off on every server, with gs_guc reload.",
+            DatabaseEngine.OpenGauss =>
+                $"Set most_available_sync=off and enable_stream_replication=on, with gs_guc reload. {CommitSynchronously}",
             _ => CommitSynchronously,
         };
 
@@ -78,6 +79,7 @@ internal static class Remedies
             { Flavor: ServerFlavor.MariaDb } => "Revoke SUPER and READ_ONLY ADMIN from application accounts.",
             { Key.Engine: DatabaseEngine.MySql } =>
                 "Revoke SUPER, CONNECTION_ADMIN and SYSTEM_VARIABLES_ADMIN from application accounts.",
+            { Key.Engine: DatabaseEngine.OpenGauss } => "Run ALTER USER with NOSYSADMIN for application accounts.",
             _ => "Revoke SUPERUSER, and the membership in superuser roles, from application accounts.",
         };
 

@@ -4,8 +4,8 @@ namespace Ham4Db.Core.Protection;
 
 /// <summary>The third condition: every server starts unable to accept writes, and no application account can override that.</summary>
 /// <remarks>
-/// PostgreSQL has no read-only start. A former primary cannot acknowledge a commit without its standbys, which is the
-/// second condition, and its agent makes it start as a standby.
+/// PostgreSQL and openGauss have no read-only start. A former primary cannot acknowledge a commit without its standbys,
+/// which is the second condition. Its agent makes PostgreSQL start as a standby, and stops openGauss.
 /// </remarks>
 internal static class StartLacks
 {
@@ -16,17 +16,6 @@ internal static class StartLacks
 
     private static IEnumerable<ProtectionLack> OfServer(ProtectionFacts facts, InstanceSnapshot server)
     {
-        if (server.Key.Engine == DatabaseEngine.OpenGauss)
-        {
-            yield return new(
-                LackCode.StartUnknown,
-                "Ham4Db cannot see in which mode openGauss starts, or which accounts it has.",
-                "Start servers only through Ham4Db or with 'gs_ctl start -M standby', and give applications no SYSADMIN privilege. Ham4Db cannot verify this.",
-                [server.Key]
-            );
-            yield break;
-        }
-
         // An agent that predates the inspection says nothing of its data directory.
         var setup = facts.SetupOf(server.Key);
         if (setup?.Agent is not { ServesDataFolder: true } agent || !AgentLacks.IsProven(agent, server))
@@ -40,7 +29,12 @@ internal static class StartLacks
             yield break;
         }
 
-        var startsSafely = server.Key.Engine == DatabaseEngine.MySql ? agent.StartsReadOnly == true : agent.CanDemote;
+        var startsSafely = server.Key.Engine switch
+        {
+            DatabaseEngine.MySql => agent.StartsReadOnly == true,
+            DatabaseEngine.PostgreSql => agent.CanDemote,
+            _ => true,
+        };
         if (!startsSafely)
         {
             yield return new(
@@ -69,7 +63,7 @@ internal static class StartLacks
 
     private static ProtectionLack? FindPrivileged(ProtectionFacts facts, InstanceSnapshot server, ServerSetup setup)
     {
-        if (setup.Accounts is not { } accounts)
+        if ((setup.Accounts ?? setup.Agent?.Accounts) is not { } accounts)
         {
             return new(
                 LackCode.AccountsUnknown,

@@ -16,6 +16,7 @@ internal sealed class SnapshotBuilder(
     private static readonly TimeSpan PatternTimeout = TimeSpan.FromMilliseconds(100);
 
     private readonly StandbyNames _waited = StandbyNames.Parse(instance.SynchronousStandbyNames);
+    private readonly CommitRules _commits = new(instance.CommitSettings);
     private readonly Neighbours _neighbours = new(key, memory.Members);
     private readonly ServerState _state = AgentStatus.StateOf(instance);
 
@@ -69,6 +70,7 @@ internal sealed class SnapshotBuilder(
             ReplicationClients = Clients(),
             OtherMembers = _neighbours.All(),
             SemiSync = SemiSync(),
+            Risks = [.. _commits.FindRisks(namesStandbys: _waited.Count > 0)],
             LagSeconds = replication?.LagSeconds,
             DataCenter = Match(options.DataCenterPattern),
             Region = Match(options.RegionPattern),
@@ -155,7 +157,7 @@ internal sealed class SnapshotBuilder(
     private SemiSyncStatus SemiSync()
     {
         // A server in the role Normal ignores synchronous_standby_names.
-        var isSource = _waited.Count > 0 && instance.Role == Role.Primary;
+        var isSource = _waited.Count > 0 && instance.Role == Role.Primary && !_commits.SkipsStandbys;
         return new SemiSyncStatus
         {
             IsAvailable = true,
@@ -174,8 +176,9 @@ internal sealed class SnapshotBuilder(
                 s.State == StreamState.StreamStreaming
                 && s.SyncState is SyncState.SyncSync or SyncState.SyncQuorum or SyncState.SyncMostAvailable
             ),
-            GoesOnAlone = memory.GoesOnAlone,
-            IsLossless = true,
+            GoesOnAlone = memory.GoesOnAlone || _commits.GoesOnAlone,
+            SkipsStandbys = _commits.SkipsStandbys,
+            IsLossless = _commits.IsLossless,
         };
     }
 

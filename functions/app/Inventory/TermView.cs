@@ -51,7 +51,9 @@ internal static class TermView
                 IsReadOnly = true,
             }
             : Promoted(member, state);
-        if (member.IsUnseen)
+
+        // A store that first saw an openGauss primary behind its fence knows none of its settings.
+        if (member.IsUnseen || (member.IsKeptDown() && !snapshot.SemiSync.SourceEnabled))
         {
             return HasEveryWitness(member.Key, [.. members], state) ? WithDurability(snapshot, state) : snapshot;
         }

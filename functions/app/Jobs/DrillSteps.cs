@@ -32,11 +32,20 @@ internal sealed class DrillSteps(
     // The old primary may need a rebuild.
     private static readonly TimeSpan LongestRepair = TimeSpan.FromHours(1);
 
+    /// <summary>An agent strikes only the very process that the manager has seen, and openGauss has no such identity.</summary>
+    public static bool AreSupported(ClusterTopology topology) =>
+        topology.Members.Keys.All(key => key.Engine != DatabaseEngine.OpenGauss);
+
     /// <summary>Throws unless the cluster is healthy and protected, and nothing else disturbs it.</summary>
     /// <returns>The cluster as it is now.</returns>
     public async Task<ClusterView> EnsureReadyAsync(Job job, CancellationToken cancellationToken)
     {
         var view = await checks.ProbeAsync(job.ClusterId, cancellationToken);
+        if (!AreSupported(view.Topology))
+        {
+            throw OperationException.Refused("Drills are not supported on openGauss. Nothing was changed.");
+        }
+
         var problem = await FindProblemAsync(view, cancellationToken)
             ?? await FindOtherWorkAsync(job, view, cancellationToken);
         return problem is null

@@ -94,7 +94,8 @@ public sealed class FailureConfirmation(
         }
 
         var answer = await again;
-        if (answer.Failure is not { } failure)
+
+        if (answer.Failure is not { } failure || await IsKeptDownAsync(source, failure, cancellationToken))
         {
             return;
         }
@@ -113,6 +114,21 @@ public sealed class FailureConfirmation(
         // It is left to a person, who needs replicas that say themselves that their source is gone.
         await hang.ReconnectAsync(source, replicas, time.GetSteadyNow(), cancellationToken);
         await evaluation.RunAfterFailureAsync([], client, cancellationToken);
+    }
+
+    // A fenced server fails every ping, and each recorded failure would postpone the probe that shows its fence.
+    private async Task<bool> IsKeptDownAsync(
+        InstanceProbeState source,
+        ProbeFailure failure,
+        CancellationToken cancellationToken
+    )
+    {
+        if (engines.For(source.Key).FenceStops && failure.IsRefusedByServer() && !failure.IsDown)
+        {
+            await probes.ProbeAsync([source], cancellationToken);
+        }
+
+        return source.Member.IsKeptDown();
     }
 
     private async Task<LivenessOutcome> PingAsync(

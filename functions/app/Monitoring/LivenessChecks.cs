@@ -45,8 +45,7 @@ public sealed class LivenessChecks(
 
     // What was fenced is down for good, and its agent sees to that.
     private bool IsPinged(ClusterTopology topology, InstanceProbeState instance) =>
-        instance.Member is not { IsLastCheckValid: true, Snapshot.Condition.State: ServerState.Fenced }
-        && IsInCharge(topology, instance);
+        !instance.Member.IsKeptDown() && IsInCharge(topology, instance);
 
     private bool IsInCharge(ClusterTopology topology, InstanceProbeState instance) =>
         topology.ReplicasOf(instance.Key).Count > 0

@@ -101,7 +101,7 @@ internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, Ham4DbOpt
                 $"{AgentFailures.Clean(name)} has not joined. Run 'ham4db-agent join' there; 'ham4db hosts' lists the hosts that have.",
             { IsManager: true } => $"{name} is a manager.",
             { Product: "opengauss" } =>
-                $"{name} runs openGauss, which cannot be protected yet. Its cluster is monitored as soon as its hosts have joined.",
+                $"{name} runs openGauss, which must be set up manually. Its cluster is monitored as soon as its hosts have joined.",
             _ when options.Stored.ClusterOf(name) is { } other && other.Name != cluster =>
                 $"{name} is in the cluster {other.Name}.",
             _ => null,

@@ -415,6 +415,13 @@ public sealed class ProtectionVerdictTests
             [],
             "filters"
         ),
+        ["an application administers openGauss"] = new(
+            ServerFlavor.OpenGauss,
+            f => f.Setup(2, s => s with { Accounts = null }).Agent(2, a => a with { Accounts = new(["app"]) }),
+            "privileged-accounts",
+            [2],
+            "NOSYSADMIN"
+        ),
         ["no candidate"] = new(
             ServerFlavor.MariaDb,
             f => f with { Candidate = null },
@@ -444,21 +451,13 @@ public sealed class ProtectionVerdictTests
     [InlineData(ServerFlavor.MySql)]
     [InlineData(ServerFlavor.MariaDb)]
     [InlineData(ServerFlavor.PostgreSql)]
+    [InlineData(ServerFlavor.OpenGauss)]
     public void A_correct_setup_is_protected(ServerFlavor flavor)
     {
         var protection = ProtectionVerdict.Judge(ProtectedFleet.Of(flavor));
 
         Assert.Empty(protection.Lacks);
         Assert.True(protection.IsProtected);
-    }
-
-    [Fact]
-    public void The_best_openGauss_cluster_lacks_only_what_cannot_be_verified()
-    {
-        var protection = ProtectionVerdict.Judge(ProtectedFleet.Of(ServerFlavor.OpenGauss));
-
-        Assert.False(protection.IsProtected);
-        Assert.Equal(["start-unknown", "self-fencing-unsupported"], protection.Lacks.Select(lack => lack.Code));
     }
 
     [Theory]

@@ -104,6 +104,39 @@ public sealed class SnapshotTests
     public void Another_manager_is_named_also_when_it_does_not_answer(ClusterManager manager, string name) =>
         Assert.Equal(name, Build(Standby(instance => instance.Manager = manager)).Condition?.ManagedBy);
 
+    [Theory]
+    [InlineData("synchronous_commit", "on", "", DurabilityClass.Synchronous, true, "")]
+    [InlineData("synchronous_commit", "local", "", DurabilityClass.Asynchronous, true, "synchronous_commit")]
+    [InlineData("synchronous_commit", "remote_receive", "", DurabilityClass.Synchronous, false, "")]
+    [InlineData("synchronous_commit", "on", "off", DurabilityClass.SemiSynchronous, true, "")]
+    [InlineData("synchronous_commit", "on", "remote_write", DurabilityClass.Synchronous, false, "")]
+    [InlineData("enable_stream_replication", "off", "", DurabilityClass.Asynchronous, true, "")]
+    [InlineData("most_available_sync", "on", "", DurabilityClass.SemiSynchronous, true, "")]
+    [InlineData("fsync", "off", "", DurabilityClass.Synchronous, true, "fsync")]
+    [InlineData("full_page_writes", "off", "", DurabilityClass.Synchronous, true, "full_page_writes")]
+    public void The_settings_decide_whether_commits_wait(
+        string setting,
+        string value,
+        string ofRole,
+        DurabilityClass durability,
+        bool isLossless,
+        string risk
+    )
+    {
+        var primary = Standby(instance =>
+        {
+            instance.Role = Role.Primary;
+            instance.SynchronousStandbyNames = "ANY 1 (*)";
+            instance.CommitSettings = new() { Values = { [setting] = value }, Overrides = { ofRole } };
+        });
+
+        var snapshot = Build(primary);
+
+        Assert.Equal(durability, ClusterTopology.DurabilityOf(snapshot));
+        Assert.Equal(isLossless, snapshot.SemiSync.IsLossless);
+        Assert.Equal(risk, string.Concat(snapshot.Risks.Select(found => found.Setting)));
+    }
+
     private static InstanceSnapshot Build(
         Instance instance,
         InstanceKey? source = null,

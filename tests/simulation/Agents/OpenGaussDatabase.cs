@@ -249,7 +249,10 @@ internal sealed class OpenGaussDatabase(OpenGaussServer server, AgentOptions opt
         process.Post(_server.Promote);
         if (!await UntilAsync(() => !_server.IsStandby || process.IsDead, cancellationToken) || process.IsDead)
         {
-            throw new ActionFailedException("The promotion did not complete.") { MayStillHappen = !process.IsDead };
+            throw new ActionFailedException("The promotion did not complete.")
+            {
+                MayStillHappen = !process.IsDead || !isSwitchover,
+            };
         }
 
         _server.SetDefaultReadOnly(false);

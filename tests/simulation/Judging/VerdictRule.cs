@@ -29,9 +29,7 @@ internal sealed class VerdictRule(Truth truth)
                 .GetString()!;
     }
 
-    /// <summary>openGauss cannot be protected yet, and says so. Its rounds are judged by the promise all the same.</summary>
-    public bool IsProtectionRight(Verdict verdict) =>
-        verdict.Lacks.Count == 0 == (truth.Setup.IsProtected && truth.Setup.Engine != SimEngine.OpenGauss);
+    public bool IsProtectionRight(Verdict verdict) => verdict.Lacks.Count == 0 == truth.Setup.IsProtected;
 
     public void Conclude(Testimony said)
     {

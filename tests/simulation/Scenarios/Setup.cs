@@ -124,10 +124,10 @@ internal sealed record Setup(SimEngine Engine)
             FaultKind.DetachReplica or FaultKind.StopReplica => Engine != SimEngine.OpenGauss,
 
             // Only a protected cluster's agents keep what the managers have decided.
-            FaultKind.LoseStore => IsProtected && Engine != SimEngine.OpenGauss,
+            FaultKind.LoseStore => IsProtected,
 
             // Elsewhere, an operator who forgets a replica gives up what only it has.
-            FaultKind.ForgetServer => IsProtected && Engine != SimEngine.OpenGauss,
+            FaultKind.ForgetServer => IsProtected,
 
             // A forced failover overrides the safeguards that the promise rests on.
             FaultKind.ForceFailover => !IsProtected,

@@ -3,6 +3,8 @@ CREATE ROLE omm SUPERUSER LOGIN;
 CREATE SCHEMA opengauss AUTHORIZATION omm;
 ALTER ROLE omm SET search_path = opengauss, pg_catalog, public;
 
+-- A function of a row can be used like its column.
+CREATE FUNCTION opengauss.rolsystemadmin(pg_roles) RETURNS boolean LANGUAGE sql AS 'SELECT $1.rolsuper';
 CREATE FUNCTION opengauss.pg_last_xlog_receive_location() RETURNS text LANGUAGE sql AS $$
   SELECT pg_last_wal_receive_lsn()::text FROM pg_stat_wal_receiver WHERE status = 'streaming' $$;
 CREATE FUNCTION opengauss.pg_last_xlog_replay_location(OUT term text, OUT lsn text) LANGUAGE sql AS $$

@@ -77,10 +77,12 @@ public sealed record InterruptedPromotion(
 
     /// <summary>
     /// Whether a candidate has provably acknowledged no commit, whatever became of its promotion: its commits wait, and
-    /// no server has followed it. The old primary can then keep its role.
+    /// no server has followed it. The old primary can then keep its role, except on openGauss, whose standbys would
+    /// follow the candidate as readily.
     /// </summary>
     public bool IsStarved(InstanceKey candidate) =>
         IsProtected
+        && candidate.Engine != DatabaseEngine.OpenGauss
         && !HasMovedReplicas
         && Plan is { Kind: RecoveryKind.DeadPrimary, UsesSemiSync: true }
         && Topology.ReplicasOf(candidate).Count == 0

@@ -116,7 +116,7 @@ public sealed class PromotionOutcomes(
     public async Task<bool> IsDownAsync(InstanceKey candidate, CancellationToken cancellationToken)
     {
         var answer = await engines.For(candidate).PingAsync(candidate, ProbeTimeouts.Patient, cancellationToken);
-        return answer.Failure is { Kind: ProbeFailureKind.Refused } or { IsDown: true };
+        return answer.Failure is { } failure && (failure.IsDown || failure.IsRefusedByServer());
     }
 
     private async Task<bool> BecomesWritableAsync(InstanceKey candidate, CancellationToken cancellationToken)
@@ -135,13 +135,15 @@ public sealed class PromotionOutcomes(
     }
 
     // MySQL and MariaDB accept writes last, but one that has restarted since may have accepted some before.
-    // PostgreSQL and openGauss go on with a promotion after the session that requested it has ended.
+    // PostgreSQL and openGauss go on with a promotion after the session that requested it has ended, but not after
+    // a restart as a standby.
     private static bool IsRuledOut(InstanceSnapshot candidate, RecoveryPlan? plan)
     {
         var isSameProcess =
             plan?.Candidate == candidate.Key && (plan.CandidateStartedAt ?? candidate.StartedAt) == candidate.StartedAt;
         return !InterruptedPromotion.MayHaveTakenEffect(candidate)
-            || (candidate.Key.Engine == DatabaseEngine.MySql && isSameProcess);
+            || (candidate.Key.Engine == DatabaseEngine.MySql && isSameProcess)
+            || (candidate.IsReplica && !isSameProcess && plan?.Candidate == candidate.Key);
     }
 
     /// <summary>Whether a step has ended without any effect.</summary>

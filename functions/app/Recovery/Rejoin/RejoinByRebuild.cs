@@ -60,9 +60,10 @@ public sealed class RejoinByRebuild(
             IsApproved = isApproved,
             StartedBehind = startedBehind,
             CommitsWaited =
-                demotion.WasLossless
-                && await KeepsItsCommitsAsync(ticket, successor, demotion, cancellationToken)
-                && await WaitedLastAsync(ticket, old, cancellationToken),
+                (
+                    demotion.WasProtected
+                    || (demotion.WasLossless && await WaitedLastAsync(ticket, old, cancellationToken))
+                ) && await KeepsItsCommitsAsync(ticket, successor, demotion, cancellationToken),
             Server = new(key, old, IsRunning: false),
         };
         var errant = ErrantOf(old, successor, demotion, startedBehind);
@@ -214,7 +215,8 @@ public sealed class RejoinByRebuild(
         || (own is { Commits: not null, AreBeforeRestart: true } && demotion.WasLossless);
 
     // A successor that has restarted may have been restored, and the former primary may then hold the only copy of its
-    // commits. A standby that has followed it since the failover could not stream from a restored one.
+    // commits. A standby that has followed it since the failover could not stream from a restored one. In a
+    // protected cluster any standby proves that, because a restored primary is fenced before one can follow it.
     private async Task<bool> KeepsItsCommitsAsync(
         EpochTicket ticket,
         InstanceSnapshot successor,
@@ -239,7 +241,7 @@ public sealed class RejoinByRebuild(
                 .ReplicasOf(successor.Key)
                 .Any(standby =>
                     standby is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }
-                    && standby.FindStart() <= demotion.At
+                    && (demotion.WasProtected || standby.FindStart() <= demotion.At)
                     && WalSet.Parse(standby.Snapshot.ExecutedGtidSet).End >= wal.End
                 );
     }

@@ -96,7 +96,7 @@ public sealed class AgentUndo(EngineRegistry engines, FleetStore store, TimeProv
 
     // The agent cannot lift the commit block of a PostgreSQL primary that keeps running.
     private IWriteStopTimer? FindTimer(RecoveryStepInput input) =>
-        input.Plan is { OldPrimary.Engine: DatabaseEngine.MySql } or { Switchover.ShutsDown: true }
+        input.Plan is { OldPrimary.Engine: not DatabaseEngine.PostgreSql } or { Switchover.ShutsDown: true }
             ? engines.For(input.Plan.OldPrimary).Control?.WriteStopTimer
             : null;
 

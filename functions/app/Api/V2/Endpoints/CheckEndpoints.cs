@@ -89,7 +89,7 @@ internal sealed class CheckEndpoints(
             LastDrill.Check(
                 await store.Jobs.ListAsync(record.ClusterId, cancellationToken),
                 record.Alias.Length > 0 ? record.Alias : record.ClusterId,
-                protection.IsProtected
+                protection.IsProtected && DrillSteps.AreSupported(topology)
             )
         );
         return TypedResults.Json(
