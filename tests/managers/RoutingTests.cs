@@ -210,6 +210,20 @@ public sealed class RoutingTests
         await AssertRefusedAsync(cluster, "needs level admin");
     }
 
+    [Fact]
+    public async Task A_primary_that_HAProxy_cannot_reach_is_down_for_its_clients()
+    {
+        await using var cluster = Create("haproxy");
+        await cluster.StartAsync("mariadb");
+
+        // No interface has this address, so every connection fails before it leaves the host.
+        await ReconfigureAsync(cluster, "haproxy.cfg", "retries 0", "retries 0\n  source 192.0.2.1");
+        await using var application = cluster.StartApplication();
+
+        await UntilReportedAsync(cluster, "it cannot connect to");
+        Assert.Contains("\"down\"", await cluster.GetAsync(cluster.ClusterPath), StringComparison.Ordinal);
+    }
+
     [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
     public async Task A_global_pause_is_reported_and_ends_with_a_switchover()
     {

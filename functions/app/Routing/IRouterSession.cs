@@ -15,6 +15,9 @@ internal interface IRouterSession : IAsyncDisposable
     /// <summary>Why this server would get no writes although the router lists it; null if no reason is known.</summary>
     string? FindFault(InstanceKey server);
 
+    /// <summary>How its clients' connections to a server have fared; null if the router does not say.</summary>
+    ConnectCounts? CountConnects(InstanceKey server) => null;
+
     /// <summary>Examines the router's own configuration.</summary>
     Task<RouterSetup> InspectAsync(CancellationToken cancellationToken);
 

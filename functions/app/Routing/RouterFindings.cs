@@ -42,12 +42,17 @@ internal static class RouterFindings
         var isPublished = KeyValueTargets.AreConfiguredIn(options);
         var route = isRouted || isPublished ? await store.Routes.FindAsync(clusterId, cancellationToken) : null;
         var routers = isRouted ? route?.Routers ?? [] : [];
+
+        // One router that has missed a change of primary may be down, with its clients at another.
+        var hasNoneFollowed = routers.All(router =>
+            router is { HasFailed: true, Primary: { } old } && old != route!.Primary
+        );
         return routers
             .Select(router => new CheckLine(
                 CheckTopic.Router,
                 CheckStatus.Fail,
                 router.Problem,
-                Instance: router.HasNoWriter ? route!.Primary : null
+                Instance: router.HasNoWriter || hasNoneFollowed ? route!.Primary : null
             ))
             .Append(new(CheckTopic.Router, CheckStatus.Fail, isPublished ? route?.KeyProblem ?? "" : ""))
             .Where(line => line.Description.Length > 0);

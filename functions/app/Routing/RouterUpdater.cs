@@ -27,6 +27,7 @@ public sealed class RouterUpdater(
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _gates = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, (string Wanted, long At)> _confirmed = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, long> _begun = new(StringComparer.Ordinal);
+    private readonly ConnectFailures _failures = new(time);
 
     /// <summary>Updates the routers of a cluster in parallel. It does not throw.</summary>
     /// <param name="route">The cluster's route.</param>
@@ -183,17 +184,21 @@ public sealed class RouterUpdater(
             }
 
             var setup = await session.InspectAsync(deadline.Token);
+            var isCutOff =
+                _failures.Note(router.Id, route.Primary, session.CountConnects(route.Primary))
+                && view.Topology.Members.GetValueOrDefault(route.Primary) is { IsLastCheckValid: true };
             var problem =
-                !isBehind && session.IsPaused
-                    ? "it is paused, and applications wait until you resume it"
-                    : FindGap(router, session, view, route.Primary) ?? setup.Problem;
+                isCutOff ? $"it cannot connect to {route.Primary}; check the network between them, or switch over"
+                : !isBehind && session.IsPaused ? "it is paused, and applications wait until you resume it"
+                : FindGap(router, session, view, route.Primary) ?? setup.Problem;
             _confirmed[router.Id] = (wanted, time.GetTimestamp());
             return status with
             {
                 Revision = route.Revision,
+                Primary = route.Primary,
                 Problem = problem is null ? "" : $"{router.Name}: {problem}.",
                 Warning = setup.Warnings.Count == 0 ? "" : $"{router.Name}: {string.Join("; ", setup.Warnings)}.",
-                HasNoWriter = session.FindFault(route.Primary) is not null,
+                HasNoWriter = isCutOff || session.FindFault(route.Primary) is not null,
                 Missing = string.Join(
                     ' ',
                     target.Readers.Keys.Where(key => session.Lacks(key) || session.FindFault(key) is not null).Order()

@@ -60,6 +60,26 @@ internal sealed record HAProxyServer(string Backend, string Name, string Address
         ];
     }
 
+    /// <summary>Reads the counters of each server, by name, from the CSV of <c>show stat</c>.</summary>
+    public static Dictionary<string, ConnectCounts> ParseCounts(string? answer)
+    {
+        if (answer?.Split('\n', StringSplitOptions.RemoveEmptyEntries) is not [['#', ' ', .. var header], .. var rows])
+        {
+            return [];
+        }
+
+        var columns = header.Split(',');
+        return rows.Select(row => columns.Zip(row.Split(',')).ToLookup(cell => cell.First, cell => cell.Second))
+            .DistinctBy(row => row["svname"].FirstOrDefault())
+            .ToDictionary(
+                row => row["svname"].FirstOrDefault(""),
+                row => new ConnectCounts(Read(row["econ"]), Read(row["bout"]))
+            );
+
+        static long Read(IEnumerable<string> cell) =>
+            long.TryParse(cell.FirstOrDefault(), CultureInfo.InvariantCulture, out var count) ? count : 0;
+    }
+
     public bool IsNamed(InstanceKey key) =>
         string.Equals(Name, key.ToString(), StringComparison.OrdinalIgnoreCase)
         || (Port == key.Port && new[] { Address, Fqdn, Name }.Contains(key.Host, StringComparer.OrdinalIgnoreCase));

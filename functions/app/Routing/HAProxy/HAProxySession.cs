@@ -3,10 +3,15 @@ using Ham4Db.Functions.Configuration;
 namespace Ham4Db.Functions.Routing.HAProxy;
 
 /// <summary>Enables and disables the servers of HAProxy's backends through its runtime API.</summary>
-internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> writers, List<HAProxyServer> readers)
-    : IRouterSession
+internal sealed class HAProxySession(
+    HAProxyAdmin admin,
+    List<HAProxyServer> writers,
+    List<HAProxyServer> readers,
+    Dictionary<string, ConnectCounts> counts
+) : IRouterSession
 {
     private const string AddedPrefix = "ham4db-";
+    private const int ServersOnly = 4;
 
     private bool HasUnknownWriter => writers.Exists(server => server is { Member: null, IsDisabled: false });
 
@@ -26,7 +31,7 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
             admin.ReaderBackend.Length > 0 ? [admin.WriterBackend, admin.ReaderBackend] : [admin.WriterBackend];
         var answers = await HAProxySocket.SendAsync(
             admin,
-            [.. backends.Select(ShowServers), "show cli level"],
+            [.. backends.Select(ShowServers), $"show stat {admin.WriterBackend} {ServersOnly} -1", "show cli level"],
             cancellationToken
         );
 
@@ -46,7 +51,8 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
                     )
             )
         );
-        return new HAProxySession(admin, servers[0], servers.ElementAtOrDefault(1) ?? []);
+        var counts = HAProxyServer.ParseCounts(answers.ElementAtOrDefault(backends.Length));
+        return new HAProxySession(admin, servers[0], servers.ElementAtOrDefault(1) ?? [], counts);
     }
 
     public bool WritesTo(InstanceKey server) => writers.Exists(writer => writer.Member == server && !writer.IsDisabled);
@@ -58,6 +64,9 @@ internal sealed class HAProxySession(HAProxyAdmin admin, List<HAProxyServer> wri
         var faults = writers.Where(writer => writer.Member == server).Select(writer => writer.Fault).ToList();
         return faults.Contains(null) ? null : faults.FirstOrDefault();
     }
+
+    public ConnectCounts? CountConnects(InstanceKey server) =>
+        writers.Find(writer => writer.Member == server) is { } found ? counts.GetValueOrDefault(found.Name) : null;
 
     public Task<RouterSetup> InspectAsync(CancellationToken cancellationToken)
     {

@@ -8,6 +8,9 @@ public sealed record RouterStatus(string Id, long Revision) : StoredRecord
     /// <summary>What is wrong with it; empty for nothing.</summary>
     public string Problem { get; init; } = "";
 
+    /// <summary>The primary of the last revision that it confirmed; null if that was not recorded.</summary>
+    public InstanceKey? Primary { get; init; }
+
     /// <summary>It sends writes nowhere, so its clients cannot commit.</summary>
     public bool HasNoWriter { get; init; }
 
