@@ -39,11 +39,14 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     /// <summary>The number of witnesses whose confirmation is current.</summary>
     public int Confirmations => ConfirmationsAfter(TimeSpan.Zero);
 
-    /// <summary>The witnesses whose agents have missed a renewal. The managers ask those replicas instead.</summary>
-    public IReadOnlyList<string> LateWitnesses => FindSilent(options.Fencing.Renewal * 2);
+    /// <summary>
+    /// The witnesses whose agents have missed a renewal. The managers ask those replicas instead. An agent that has just
+    /// started has no time to wait for a miss, so it names all that it has not heard yet.
+    /// </summary>
+    public IReadOnlyList<string> LateWitnesses => FindSilent(options.Fencing.Renewal * 2, lastHeard: null);
 
     /// <summary>The witnesses whose agents have been silent for longer than a restart takes.</summary>
-    public IReadOnlyList<string> UnreachedWitnesses => FindSilent(UnreachedAfter);
+    public IReadOnlyList<string> UnreachedWitnesses => FindSilent(UnreachedAfter, _startedAt);
 
     public bool Holds => HoldsAfter(TimeSpan.Zero);
 
@@ -93,7 +96,13 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     public async Task AwaitFirstRenewalAsync(TimeSpan limit, Task firstPoll, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
-        while (!Holds && !(IsRefused && firstPoll.IsCompleted) && time.GetElapsedTime(started) < limit)
+
+        // A manager can relay a confirmation that is about to expire, and needs two heartbeats for the next one.
+        while (
+            !HoldsAfter(options.Fencing.Renewal * 2)
+            && !(IsRefused && firstPoll.IsCompleted)
+            && time.GetElapsedTime(started) < limit
+        )
         {
             await Task.Delay(TimeSpan.FromMilliseconds(20), time, cancellationToken);
         }
@@ -222,7 +231,7 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
         }
     }
 
-    private List<string> FindSilent(TimeSpan silence)
+    private List<string> FindSilent(TimeSpan silence, long? lastHeard)
     {
         lock (_lock)
         {
@@ -230,10 +239,12 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
             [
                 .. State
                     .Witnesses.Select(witness => witness.Name)
-                    .Where(name => time.GetElapsedTime(_confirmations.GetValueOrDefault(name, _startedAt)) > silence)
+                    .Where(name => IsSilent(_confirmations.TryGetValue(name, out var at) ? at : lastHeard))
                     .Order(StringComparer.Ordinal),
             ];
         }
+
+        bool IsSilent(long? heardAt) => heardAt is null || time.GetElapsedTime(heardAt.Value) > silence;
     }
 
     private bool HasCurrent(Dictionary<string, long> confirmations, Witness witness, TimeSpan ahead) =>

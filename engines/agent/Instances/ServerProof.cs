@@ -86,7 +86,7 @@ internal sealed class ServerProof(
         if (Problem is null && time.GetElapsedTime(known.Since, heardAt).TotalSeconds > server.MaxAgeSeconds)
         {
             Problem =
-                $"{options.Database.DataFolder} on {options.NodeName} may hold the data of another server than {options.AdvertisedAddress}:{options.Database.Port}: {difference}. Correct that agent's AdvertisedAddress or Database settings.";
+                $"{options.Database.DataFolder} on the host {Environment.MachineName} may hold the data of another server than {options.AdvertisedAddress}:{options.Database.Port}: {difference}. Correct that agent's AdvertisedAddress or Database settings.";
             Log.WrongServer(logger, Problem);
         }
     }

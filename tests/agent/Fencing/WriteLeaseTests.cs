@@ -11,6 +11,17 @@ public sealed class WriteLeaseTests
 
     private readonly FakeTimeProvider _time = new();
 
+    [Fact]
+    public void A_new_agent_has_the_managers_ask_each_witness_until_it_has_heard_it()
+    {
+        var lease = new WriteLease(new(), new([new("n2", "a2", "db1"), new("n3", "a3", "db1")]), _time);
+
+        lease.HearReplica("n2", "a2", _time.GetTimestamp(), new("db1", IsConnected: true));
+
+        Assert.Equal(["n3"], lease.LateWitnesses);
+        Assert.Empty(lease.UnreachedWitnesses);
+    }
+
     [Theory]
     [InlineData(2, 1, 0, 0, true)]
     [InlineData(3, 1, 0, 0, false)]
