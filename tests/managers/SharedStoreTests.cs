@@ -1,6 +1,7 @@
 using Ham4Db.Managers.Tests.Support;
 using Ham4Db.Storage.Tests.Sql;
 using Ham4Db.Topologies;
+using MySqlConnector;
 
 namespace Ham4Db.Managers.Tests;
 
@@ -43,13 +44,7 @@ public sealed class SharedStoreTests
         );
 
         await writer.StopAsync();
-        await house.UntilAsync("every server has every row that was acknowledged", async () =>
-            (
-                await Task.WhenAll(
-                    house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled))
-                )
-            ).All(lost => lost.Count == 0)
-        );
+        await UntilNoneLacksARowAsync(house, writer);
         Assert.Equal(1, house.MostWritable);
         // Webhooks are sent after the recovery, by whoever has their lease.
         await house.UntilAsync("both failovers are told", () =>
@@ -97,13 +92,7 @@ public sealed class SharedStoreTests
         );
         await house.UntilWholeAsync();
         await writer.StopAsync();
-        await house.UntilAsync("every server has every row that was acknowledged", async () =>
-            (
-                await Task.WhenAll(
-                    house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled))
-                )
-            ).All(lost => lost.Count == 0)
-        );
+        await UntilNoneLacksARowAsync(house, writer);
         Assert.Equal(1, house.MostWritable);
     }
 
@@ -129,13 +118,7 @@ public sealed class SharedStoreTests
             )
         );
         await writer.StopAsync();
-        await house.UntilAsync("every server has every row that was acknowledged", async () =>
-            (
-                await Task.WhenAll(
-                    house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled))
-                )
-            ).All(lost => lost.Count == 0)
-        );
+        await UntilNoneLacksARowAsync(house, writer);
         Assert.Equal(1, house.MostWritable);
     }
 
@@ -166,6 +149,50 @@ public sealed class SharedStoreTests
         );
         await writer.StopAsync();
         Assert.Empty(await writer.VerifyNoneLostAsync(successor, Cancelled));
+        Assert.Equal(1, house.MostWritable);
+    }
+
+    [Fact]
+    public async Task Another_manager_ends_a_write_stop_that_has_stopped_the_store_too()
+    {
+        await using var house = await House.StartAsync(store: null, count: 2);
+        await using var writer = new WriterProbe(house.FindPrimaryAsync);
+        var old = await house.PrimaryAsync();
+        var manager = house.Managers[0];
+        await old.ExecuteAsync("CREATE TABLE ham4db.held (id INT PRIMARY KEY)", Cancelled);
+        await house.UntilAsync("rows are written", () => Task.FromResult(writer.Acknowledged.Count > 10));
+
+        // The lock holds up the manager's statement, which therefore takes effect only after the manager has hung.
+        Task requesting;
+        await using (var holder = await old.OpenAsync(Cancelled))
+        {
+            await using var locking = new MySqlCommand("LOCK TABLES ham4db.held WRITE", holder);
+            await locking.ExecuteNonQueryAsync(Cancelled);
+            var takeover = new { auto = true, budgetMilliseconds = 60_000 };
+            requesting = manager.PostAsync($"api/v2/clusters/{old.Host}:{old.Port}/takeover", takeover);
+            await house.UntilAsync("the write stop has begun", async () =>
+                await old.QueryAsync<long>(
+                    "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'SET GLOBAL %read_only = ON%'",
+                    Cancelled
+                ) > 0
+            );
+            manager.Signal("STOP");
+            await using var unlocking = new MySqlCommand("UNLOCK TABLES", holder);
+            await unlocking.ExecuteNonQueryAsync(Cancelled);
+        }
+
+        await house.UntilAsync("writes stop", async () =>
+            await old.QueryAsync<long>("SELECT @@read_only + 0", Cancelled) == 1
+        );
+        var stoppedAt = RunClock.Now;
+        await writer.WaitForAsync(row => row.SentAt > stoppedAt, Cancelled);
+
+        // Heartbeats alone would give the manager 30 s.
+        Assert.InRange((RunClock.Now - stoppedAt).TotalSeconds, 0, 28);
+        manager.Signal("CONT");
+        await Task.WhenAny(requesting);
+        await writer.StopAsync();
+        await UntilNoneLacksARowAsync(house, writer);
         Assert.Equal(1, house.MostWritable);
     }
 
@@ -213,13 +240,7 @@ public sealed class SharedStoreTests
         );
         await house.UntilWholeAsync();
         await writer.StopAsync();
-        await house.UntilAsync("every server has every row that was acknowledged", async () =>
-            (
-                await Task.WhenAll(
-                    house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled))
-                )
-            ).All(lost => lost.Count == 0)
-        );
+        await UntilNoneLacksARowAsync(house, writer);
         Assert.Equal(1, house.MostWritable);
     }
 
@@ -266,6 +287,15 @@ public sealed class SharedStoreTests
         Assert.Same(house.Topology.Primary, await house.PrimaryAsync());
         Assert.Equal(1, house.MostWritable);
     }
+
+    private static Task UntilNoneLacksARowAsync(House house, WriterProbe writer) =>
+        house.UntilAsync("every server has every row that was acknowledged", async () =>
+            (
+                await Task.WhenAll(
+                    house.Topology.Servers.Select(server => writer.VerifyNoneLostAsync(server, Cancelled))
+                )
+            ).All(lost => lost.Count == 0)
+        );
 
     // What scripts and load balancers ask, whichever manager they have.
     private static async Task AnswerAsOrchestratorAsync(House house)

@@ -13,6 +13,7 @@ public sealed class ManagerHeartbeats(
     ThisManager self,
     PrimarySuspicions suspicions,
     OwnCertificates certificates,
+    DataDiskCheck disk,
     TimeProvider time,
     ILogger<ManagerHeartbeats> logger
 )
@@ -37,6 +38,7 @@ public sealed class ManagerHeartbeats(
     private long? _lookedAt;
     private DateTimeOffset? _lookedWithout;
     private long _beat;
+    private volatile bool _isDiskFull;
 
     /// <summary>Whether others may share the store.</summary>
     public bool IsShared => self.IsOneOfSeveral;
@@ -64,6 +66,9 @@ public sealed class ManagerHeartbeats(
             }
         }
     }
+
+    /// <summary>The living managers that can recover a cluster, and that therefore share the fleet.</summary>
+    public IEnumerable<ManagerRecord> Working => Living.Where(manager => !manager.IsDiskFull);
 
     /// <summary>How many managers lived when this one last read the shared store; null if it never has.</summary>
     public int? CountWithStore { get; private set; }
@@ -155,20 +160,20 @@ public sealed class ManagerHeartbeats(
         }
     }
 
-    /// <summary>Whether a shard is out of reach here, and another manager may see more of it.</summary>
+    /// <summary>Whether this manager cannot look after a shard, and another one may be able to.</summary>
     public bool IsForOthers(int shard)
     {
         lock (_lock)
         {
-            return _outOfReach.TryGetValue(shard, out var since)
-                && time.GetElapsedTime(since) < OutOfReachFor
-                && MayOthersReach(shard);
+            var isOutOfReach =
+                _outOfReach.TryGetValue(shard, out var since) && time.GetElapsedTime(since) < OutOfReachFor;
+            return (isOutOfReach || _isDiskFull) && MayOthersReach(shard);
         }
     }
 
-    /// <summary>Whether there is another manager that has not said that it cannot reach a shard either.</summary>
+    /// <summary>Whether there is another working manager that has not said that it cannot reach a shard either.</summary>
     public bool MayOthersReach(int shard) =>
-        Living.Any(manager => manager.Name != Name && !manager.OutOfReach.Contains(shard));
+        Working.Any(manager => manager.Name != Name && !manager.OutOfReach.Contains(shard));
 
     /// <summary>Whether another manager has said that it reaches nothing of a shard.</summary>
     public bool IsLeftByOthers(int shard) =>
@@ -223,6 +228,7 @@ public sealed class ManagerHeartbeats(
     /// <summary>This manager's next sign of life.</summary>
     internal ManagerRecord Describe()
     {
+        _isDiskFull = disk.WhyNotLately() is not null;
         lock (_lock)
         {
             foreach (var over in _outOfReach.Where(shard => time.GetElapsedTime(shard.Value) >= OutOfReachFor).ToList())
@@ -233,6 +239,7 @@ public sealed class ManagerHeartbeats(
             {
                 StartedAt = _started,
                 Running = Math.Max(1, Living.Count),
+                IsDiskFull = _isDiskFull,
                 ExpiringCertificates = certificates.FindExpiring(),
                 Version = typeof(ManagerHeartbeats).Assembly.GetName().Version?.ToString(3) ?? "",
                 OutOfReach = [.. _outOfReach.Keys.Order()],

@@ -48,11 +48,7 @@ public static class SharedStorage
         ],
         Unmerged: [FleetTables.Shards, FleetTables.Managers, FleetTables.Heartbeats],
         Order: "epoch"
-    )
-    {
-        Settle = (table, row) =>
-            table == FleetTables.Decisions ? FleetJson.Write(Settled(KeepPromotion(row))) : row.Merged,
-    };
+    );
 
     /// <summary>Opens it. One that does not tell its changes at once is not copied.</summary>
     /// <param name="open">Opens the shared store itself.</param>
@@ -60,14 +56,23 @@ public static class SharedStorage
     /// <param name="logger">Is told when the store is left and when it is back.</param>
     /// <param name="time">The clock.</param>
     public static ITableStore Open(Func<ITableStore> open, string folder, ILogger logger, TimeProvider time) =>
-        Open(open, new SqliteTableStore(Path.Combine(folder, CopyFile), time), logger, time);
+        Open(open, new SqliteTableStore(Path.Combine(folder, CopyFile), time), ThisProcess.Real.Name, logger, time);
 
     /// <summary>The same, with the copy in another store.</summary>
-    internal static ITableStore Open(Func<ITableStore> open, ITableStore copy, ILogger logger, TimeProvider time) =>
+    internal static ITableStore Open(
+        Func<ITableStore> open,
+        ITableStore copy,
+        string manager,
+        ILogger logger,
+        TimeProvider time
+    ) =>
         new DetachableTableStore(
             open,
             copy,
-            Tables,
+            Tables with
+            {
+                Settle = (table, row) => Settle(table, row, manager),
+            },
             notice =>
             {
                 if (notice.Problem.Length > 0)
@@ -121,8 +126,6 @@ public static class SharedStorage
                 ActiveRecovery = promoting.ActiveRecovery,
                 Work = promoting.Work,
             };
-
-        static ClusterState Read(string? json) => json is null ? new() : FleetJson.Read<ClusterState>(json);
     }
 
     /// <summary>Decisions that were made in two places, as one: who got the role of the primary back since has not lost it, and what runs goes on.</summary>
@@ -135,6 +138,24 @@ public static class SharedStorage
             ],
             Epoch = merged.ActiveRecovery?.Epoch ?? merged.ActiveOperation?.Epoch ?? merged.Epoch,
         };
+
+    // The write that opens a recovery can time out, and reach the store after this manager has ended it in its copy.
+    private static ClusterState DropLateOpening(ClusterState merged, MergedRow row, string manager)
+    {
+        var ours = Read(row.Ours);
+        var isLate =
+            merged.ActiveRecovery is { Plan: null, Uid: var uid }
+            && merged.Work?.Manager == manager
+            && uid != ours.ActiveRecovery?.Uid;
+        return isLate ? merged with { ActiveRecovery = ours.ActiveRecovery, Work = ours.Work } : merged;
+    }
+
+    private static string Settle(string table, MergedRow row, string manager) =>
+        table == FleetTables.Decisions
+            ? FleetJson.Write(Settled(DropLateOpening(KeepPromotion(row), row, manager)))
+            : row.Merged;
+
+    private static ClusterState Read(string? json) => json is null ? new() : FleetJson.Read<ClusterState>(json);
 
     // A rival recovery that lost the race ends in doubt, and a demotion of that recovery would never rejoin.
     private static ClusterState KeepWinningDemotions(ClusterState merged, ClusterState before, ClusterState[] places)

@@ -50,6 +50,16 @@ public sealed class OwnParts(
             );
         }
 
+        foreach (var manager in managers.Living.Where(manager => manager.IsDiskFull))
+        {
+            yield return new(
+                CheckTopic.Managers,
+                CheckStatus.Warn,
+                $"The manager at {manager.Address} cannot write to its data directory, and starts no recovery. Free disk space there, or restore the permissions.",
+                ShowManagers
+            );
+        }
+
         (string Name, IReadOnlyList<ExpiringCertificate> Certificates)[] owners = managers.IsShared
             ?
             [

@@ -7,5 +7,6 @@ internal sealed record ManagerModel(
     bool IsMissing,
     bool IsLead,
     string Version,
-    DateTimeOffset SeenAt
+    DateTimeOffset SeenAt,
+    bool IsDiskFull = false
 );

@@ -68,7 +68,8 @@ internal sealed class ManagerServices(Site site, Manager manager, SimProcess pro
         }
 
         var logger = services.GetRequiredService<ILogger<ManagerHeartbeats>>();
-        return SharedStorage.Open(() => Connect(shared), local, logger, process.Clock);
+        var name = services.GetRequiredService<ThisProcess>().Name;
+        return SharedStorage.Open(() => Connect(shared), local, name, logger, process.Clock);
     }
 
     private RemoteStore Connect(StoreServer shared) =>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Ham4Db.Simulator.Commands;
 using Ham4Db.Simulator.Scenarios;
 using Xunit;
@@ -17,6 +18,23 @@ public sealed class KeptScenarioTests(SharedPlayer shared) : IClassFixture<Share
         var result = shared.Player.Play(Scenario.Read(Sources.PathOf($"kept/{file}")), Detail.Events);
 
         Assert.True(result.Violations.Count == 0, string.Join('\n', result.Transcript));
+    }
+
+    // The judge allows a failover 20 s, in which the other manager would have acted anyway.
+    [Fact]
+    public void A_manager_with_a_full_disk_hands_its_clusters_over_before_they_fail()
+    {
+        var scenario = Scenario.Read(Sources.PathOf("kept/manager-with-full-disk-hands-over.json"));
+
+        var transcript = shared.Player.Play(scenario, Detail.Events).Transcript;
+
+        Assert.InRange(FindTime("db2 ACCEPTS WRITES") - FindTime("kill -9 db1"), 0, 2);
+
+        double FindTime(string text) =>
+            double.Parse(
+                transcript.First(line => line.Contains(text, StringComparison.Ordinal)).TrimStart().Split(' ')[0],
+                CultureInfo.InvariantCulture
+            );
     }
 
     // The judge demands no writes while no manager runs, so this scenario needs an assertion of its own.

@@ -45,7 +45,7 @@ public sealed class ShardCoordinator(
     /// <summary>Whether this process has a shard, and has been able to say so lately.</summary>
     public bool Has(int shard) => _runs.TryGetValue(shard, out var run) && !run.Ended.IsCompleted && run.IsRenewed;
 
-    /// <summary>Among managers that know each other: gives back what others are to have, because they have less, or because nothing of it can be reached from here.</summary>
+    /// <summary>Among managers that know each other: gives back what others are to have, because they have less, or because this manager cannot look after it.</summary>
     public void GiveBack()
     {
         if (!managers.IsShared || !managers.IsInTouch)
@@ -57,6 +57,10 @@ public sealed class ShardCoordinator(
         {
             managers.LoseSight(run.Index);
             ShardLog.OutOfReach(logger, run.Index);
+        }
+
+        foreach (var run in held.Where(run => managers.IsForOthers(run.Index)))
+        {
             run.Release();
         }
 
@@ -68,7 +72,7 @@ public sealed class ShardCoordinator(
         // The first ones are kept: who has the very first is in charge, and that is not to change without need. What others could not reach would come back.
         foreach (
             var run in held.Where(run => !managers.IsLeftByOthers(run.Index))
-                .Skip(ShardBalance.Share(board.Count, managers.Living.Count))
+                .Skip(ShardBalance.Share(board.Count, managers.Working.Count()))
         )
         {
             run.Release();
@@ -109,7 +113,7 @@ public sealed class ShardCoordinator(
                     [.. found.Select(row => row.Lease)],
                     self.Name,
                     message,
-                    managers.IsShared ? managers.Living.Count(manager => manager.Name != lease.Owner) : null
+                    managers.IsShared ? managers.Working.Count(manager => manager.Name != lease.Owner) : null
                 )
             )
             {

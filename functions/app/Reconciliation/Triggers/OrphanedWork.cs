@@ -12,6 +12,7 @@ public sealed class OrphanedWork(
     StartThrottle starts,
     FleetStore store,
     ManagerHeartbeats managers,
+    AbandonedWriteStop writeStop,
     ILogger<OrphanedWork> logger
 )
 {
@@ -25,15 +26,21 @@ public sealed class OrphanedWork(
         CancellationToken cancellationToken
     )
     {
-        await GoOnAsync(record, client, cancellationToken);
+        await GoOnAsync(record, topology, client, cancellationToken);
         await CloseOrphanedRecoveryAsync(client, cancellationToken);
         await ReturnRoleAsync(topology, client, cancellationToken);
     }
 
     // What a manager had begun that is gone would keep the cluster from everything else. A recovery is gone on with from where it stood; who asked for an operation can ask again.
-    private async Task GoOnAsync(ClusterRecord record, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task GoOnAsync(
+        ClusterRecord record,
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
-        if (cluster.State.Work is not { } work || !managers.IsGone(work.Manager))
+        var isAbandoned = await writeStop.IsFoundAsync(topology, cancellationToken);
+        if (cluster.State.Work is not { } work || !(isAbandoned || managers.IsGone(work.Manager)))
         {
             return;
         }

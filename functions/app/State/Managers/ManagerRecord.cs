@@ -19,6 +19,9 @@ public sealed record ManagerRecord(string Name, string Address, long Beat, DateT
     /// <summary>Its certificates whose renewal is overdue.</summary>
     public IReadOnlyList<ExpiringCertificate> ExpiringCertificates { get; init; } = [];
 
+    /// <summary>It cannot write to its data directory, and therefore starts no recovery.</summary>
+    public bool IsDiskFull { get; init; }
+
     /// <summary>Shards of which it can reach nothing, and that others are to probe if they can.</summary>
     public IReadOnlyList<int> OutOfReach { get; init; } = [];
 

@@ -32,6 +32,7 @@ internal static class ManagersCommand
         manager switch
         {
             { IsMissing: true } => $"missing since {manager.SeenAt:u}",
+            { IsDiskFull: true } => "running, but its disk is full",
             { IsLead: true } => "running, leads",
             _ => "running",
         };

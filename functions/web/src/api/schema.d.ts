@@ -457,6 +457,13 @@ export interface components {
             ranUnseen?: boolean;
             /** @description Its host refused the connection of the latest probe. */
             refusesConnections?: boolean;
+            /**
+             * Format: date-time
+             * @description Since when every probe has found its server down, by the manager's clock; null if the latest did not.
+             */
+            downSince?: null | string;
+            /** @description It is probed through its agent, and the latest probe did not reach that agent. */
+            lacksAgent?: boolean;
             /** @description The latest probe got no answer from the server or its host. */
             isSilent?: boolean;
             /** @description The epoch of the latest promotion that the manager knew of when it began the probe of Snapshot; null if that was not recorded. */
@@ -1863,6 +1870,8 @@ export interface components {
              * @description Its last sign of life (UTC, by its own clock).
              */
             seenAt: string;
+            /** @description It cannot write to its data directory, and starts no recovery. */
+            isDiskFull: boolean;
         };
         /** @description A manager that shares the store with others. */
         ManagerView: {

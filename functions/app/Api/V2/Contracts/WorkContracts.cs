@@ -79,11 +79,13 @@ internal sealed record ManagerView(
 /// <param name="IsLead">It does what is to be done once, such as delivering webhooks.</param>
 /// <param name="Version">Its version.</param>
 /// <param name="SeenAt">Its last sign of life (UTC, by its own clock).</param>
+/// <param name="IsDiskFull">It cannot write to its data directory, and starts no recovery.</param>
 internal sealed record ManagerStateView(
     string Name,
     string Address,
     bool IsMissing,
     bool IsLead,
     string Version,
-    DateTimeOffset SeenAt
+    DateTimeOffset SeenAt,
+    bool IsDiskFull
 );

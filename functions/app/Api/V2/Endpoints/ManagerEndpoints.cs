@@ -45,7 +45,8 @@ internal sealed class ManagerEndpoints(ManagerHeartbeats managers, Leadership le
             isMissing,
             !managers.IsShared || manager.Name == lead.Holder?.Name,
             manager.Version,
-            manager.At
+            manager.At,
+            manager.IsDiskFull
         );
 
     private async Task<IResult> ForgetAsync(string name, HttpContext context, CancellationToken cancellationToken)
