@@ -2,6 +2,7 @@ using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Instrumentation;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Telemetry;
@@ -26,6 +27,7 @@ internal sealed class FleetGauges : IDisposable
     private readonly DualExportGauge _waitingFor;
     private readonly HealthGauges _health;
     private readonly PartGauges _parts;
+    private int _unacknowledgedInStore;
 
     public FleetGauges(
         FleetReader reader,
@@ -115,6 +117,19 @@ internal sealed class FleetGauges : IDisposable
 
     public void Dispose() => _gate.Dispose();
 
+    // The local copy has this manager's recoveries without the acknowledgments that other managers have taken.
+    private int CountUnacknowledged(List<RecoveryRecord> recoveries)
+    {
+        var waiting = recoveries.FindAll(recovery => recovery.AwaitsAcknowledgment());
+        if (_store.DetachedSince is { } since)
+        {
+            return _unacknowledgedInStore + waiting.Count(recovery => recovery.StartedAt >= since);
+        }
+
+        _unacknowledgedInStore = waiting.Count;
+        return waiting.Count;
+    }
+
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
         var views = await _reader.ReadAllAsync(engine: null, cancellationToken);
@@ -124,7 +139,7 @@ internal sealed class FleetGauges : IDisposable
         _instances.Count(members, member => [ServiceMetrics.Word(member.IsLastCheckValid)]);
         _findings.Count(views.SelectMany(view => view.Findings), finding => [$"{finding.Code}"]);
         _recoveries.Count(recoveries, recovery => [$"{recovery.Kind}", $"{recovery.Status}"]);
-        _unacknowledged.Set(recoveries.Count(recovery => recovery.AwaitsAcknowledgment()));
+        _unacknowledged.Set(CountUnacknowledged(recoveries));
         _blocks.Set(views.Count(view => view.State.Block is not null));
         var global = await _store.GlobalSwitch.GetAsync(cancellationToken);
         _disabled.Set(global.AreRecoveriesDisabled ? 1 : 0);

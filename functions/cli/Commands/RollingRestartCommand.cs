@@ -10,6 +10,7 @@ internal static class RollingRestartCommand
     private const string Name = "rolling-restart";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestInterruption = TimeSpan.FromMinutes(1);
 
     public static Command Create(CliEnvironment environment)
     {
@@ -99,9 +100,9 @@ internal static class RollingRestartCommand
     private static async Task FollowAsync(CommandRun run, string id, CancellationToken cancellationToken)
     {
         var (shown, message) = (0, "");
+        var answer = await run.Api.GetAsync(PathOf(id), cancellationToken);
         while (true)
         {
-            var answer = await run.Api.GetAsync(PathOf(id), cancellationToken);
             var restart = answer.Read<RestartModel>();
             var begun = Math.Min(restart.Completed + 1, restart.Steps.Count);
             ShowSteps(run, restart, shown, begun);
@@ -118,7 +119,24 @@ internal static class RollingRestartCommand
             }
 
             (shown, message) = (begun, restart.Message);
+            answer = await PollAsync(run, id, cancellationToken);
+        }
+    }
+
+    // The restart goes on while its switchover stops a store on the same cluster, or while the manager restarts.
+    private static async Task<ApiAnswer> PollAsync(CommandRun run, string id, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
             await Task.Delay(PollInterval, cancellationToken);
+            try
+            {
+                return await run.Api.GetAsync(PathOf(id), cancellationToken);
+            }
+            catch (CliException) when (PollInterval * attempt < LongestInterruption)
+            {
+                // The last failure is reported.
+            }
         }
     }
 

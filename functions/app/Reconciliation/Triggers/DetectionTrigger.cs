@@ -81,6 +81,10 @@ public sealed class DetectionTrigger(
             AnalysisCode.NoWriteablePrimary => cluster.State.ActiveRecovery is not null,
             AnalysisCode.LockedSemiSyncPrimary or AnalysisCode.NoSynchronousStandby =>
                 cluster.State.ActiveRecovery?.Kind.ChangesPrimary() == true,
+
+            // The last probe of the old primary can be older than the promotion, as after a change of the store.
+            AnalysisCode.DuplicatePrimary => cluster.State.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }
+                || topology.Members.Values.Any(member => member is { IsLastCheckValid: true, PredatesTerm: true }),
             _ => false,
         };
 

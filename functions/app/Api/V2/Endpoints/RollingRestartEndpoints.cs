@@ -5,6 +5,7 @@ using Ham4Db.Functions.RollingRestarts;
 using Ham4Db.Functions.Services;
 using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.Store;
+using Ham4Db.Storage;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -49,6 +50,13 @@ internal sealed class RollingRestartEndpoints(
     {
         var cluster = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
         var restart = await store.Restarts.FindAsync(cluster.ClusterId, cancellationToken);
+
+        // The local copy has no rolling restarts, because two managers without the store must not both continue one.
+        if (restart is null && store.DetachedSince is not null)
+        {
+            throw new StoreUnavailableException("This manager is working on its local copy. Try again.");
+        }
+
         return Show(restart ?? throw OperationException.NotFound("The cluster has had no rolling restart."));
     }
 
