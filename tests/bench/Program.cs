@@ -19,6 +19,7 @@ return args switch
     ["idle", .. var rest] => await IdleBench.RunAsync(rest),
     ["soak", .. var rest] => await SoakBench.RunAsync(rest),
     ["switchovers", .. var rest] => await SwitchoverSeries.RunAsync(rest),
+    ["planned", .. var rest] => await PlannedWork.RunAsync(rest),
     ["probe", .. var rest] => await ProbeBench.RunAsync(rest),
     ["relocate", .. var rest] => await RelocateBench.RunAsync(rest),
     ["analyse", .. var rest] => AnalyseBench.Run(rest),
@@ -41,7 +42,7 @@ return args switch
 static int Usage()
 {
     Console.Error.WriteLine(
-        "usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|partition|takeover] [--protected] [--via haproxy|haproxy-agent|pgbouncer] [--rival 'COMMAND {config}'] [--host 'COMMAND {port}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] [--agent /usr/bin/ham4db-agent] [--before FILE] | idle [--rounds N] [--service FILE] [--before FILE] | soak [--minutes N] [--service FILE] [--agent FILE] | switchovers [--count N] [--service FILE] [--agent FILE] | rolling-restart [--rounds N] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | copy [--engine mariadb|mysql|postgresql] [--megabytes N] [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] [--before FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql] | simulate [--seed N] [--rounds N] | replay SEED|FILE"
+        "usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|partition|takeover] [--protected] [--via haproxy|haproxy-agent|pgbouncer] [--rival 'COMMAND {config}'] [--host 'COMMAND {port}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] [--agent /usr/bin/ham4db-agent] [--before FILE] | idle [--rounds N] [--service FILE] [--before FILE] | soak [--minutes N] [--service FILE] [--agent FILE] | switchovers [--count N] [--service FILE] [--agent FILE] | planned [--switchovers N] [--upgrades N] [--service FILE] [--agent FILE] | rolling-restart [--rounds N] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | copy [--engine mariadb|mysql|postgresql] [--megabytes N] [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] [--before FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql] | simulate [--seed N] [--rounds N] | replay SEED|FILE"
     );
     return 2;
 }

@@ -144,14 +144,35 @@ internal sealed class Contender(Product product, BenchServers servers) : IAsyncD
     }
 
     /// <summary>Sends SIGKILL to the last manager and starts it again.</summary>
-    public async Task RestartLastAsync()
+    public Task RestartLastAsync() => RestartAsync(_managers.Count - 1, ServerLauncher.SignalKill);
+
+    /// <summary>Ends a manager with a signal and starts it again.</summary>
+    public async Task RestartAsync(int index, int signal)
     {
-        var (api, process) = _managers[^1];
-        process.Kill();
+        var (api, process) = _managers[index];
+        ServerLauncher.Signal(process, signal);
         await process.WaitForExitAsync();
         process.Dispose();
-        var log = Path.Combine(_folder, $"{_managers.Count - 1}", "log");
-        _managers[^1] = (api, await CompanionProcess.StartAsync(_commands[^1], log));
+        var log = Path.Combine(_folder, $"{index}", "log");
+        _managers[index] = (api, await CompanionProcess.StartAsync(_commands[index], log));
+    }
+
+    /// <summary>Waits until every manager serves from the shared store.</summary>
+    public async Task UntilReadyAsync(CancellationToken cancellationToken)
+    {
+        foreach (var api in Apis)
+        {
+            while (await TryGetAsync(api + "v2/managers") is null || !await IsReadyAsync(api))
+            {
+                await Task.Delay(200, cancellationToken);
+            }
+        }
+
+        async Task<bool> IsReadyAsync(string api)
+        {
+            using var answer = await _http.GetAsync(new Uri(new Uri(api), "/health/ready"), cancellationToken);
+            return answer.IsSuccessStatusCode;
+        }
     }
 
     /// <summary>The one that would replace the primary: the rival's leader, and of ours the one that probes the cluster.</summary>

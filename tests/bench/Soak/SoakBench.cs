@@ -22,7 +22,7 @@ internal static class SoakBench
         await router.StartAsync(servers.All, progress: null, CancellationToken.None);
         await using var managers = new Contender(Product.Ours, servers)
         {
-            Settings = await ConfigureAsync((Topology)servers.Owner, router),
+            Settings = await StoreOnCluster.ConfigureAsync((Topology)servers.Owner, router),
         };
         using (var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5)))
         {
@@ -67,18 +67,6 @@ internal static class SoakBench
         var lost = await application.CountLostAsync(await faults.FindPrimaryAsync(), CancellationToken.None);
         Console.WriteLine($"commits: {application.Commits}, lost: {lost}, minutes with a problem: {failures}");
         return lost + failures == 0 ? 0 : 1;
-    }
-
-    // The store is on the cluster itself, as in the recommended layout.
-    private static async Task<Dictionary<string, object>> ConfigureAsync(Topology topology, RouterProgram router)
-    {
-        await topology.Primary.ExecuteAsync(
-            "CREATE DATABASE ham4db; CREATE USER store@'%' IDENTIFIED BY 'secret'; GRANT ALL ON ham4db.* TO store@'%'"
-        );
-        var hosts = string.Join(',', topology.Servers.Select(server => $"{server.Host}:{server.Port}"));
-        var settings = JsonSerializer.Deserialize<Dictionary<string, object>>(router.Settings)!;
-        settings["Storage"] = $"mysql://store:secret@{hosts}/ham4db";
-        return settings;
     }
 
     // This stands for the operator who has reviewed the recoveries and the exports.

@@ -56,6 +56,9 @@ internal sealed class SoakFaults(BenchServers servers, Contender managers, Route
         throw new InvalidOperationException("No server accepts writes.");
     }
 
+    public async Task SwitchOverAsync() =>
+        await managers.SwitchOverAsync(await FindPrimaryAsync(), await FindReplicaAsync(), CancellationToken.None);
+
     private static async Task KillAsync(IDatabaseServer server)
     {
         server.Kill();
@@ -71,9 +74,6 @@ internal sealed class SoakFaults(BenchServers servers, Contender managers, Route
         var primary = await FindPrimaryAsync();
         return servers.All.SkipWhile(server => server != primary).Skip(1).FirstOrDefault() ?? servers.All[0];
     }
-
-    private async Task SwitchOverAsync() =>
-        await managers.SwitchOverAsync(await FindPrimaryAsync(), await FindReplicaAsync(), CancellationToken.None);
 
     // The agent kills a primary that was replaced meanwhile.
     private async Task PausePrimaryAsync(TimeSpan pause)

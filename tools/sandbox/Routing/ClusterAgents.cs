@@ -14,8 +14,14 @@ public sealed class ClusterAgents : IAsyncDisposable
     public IReadOnlyList<int> ProcessIds =>
         [.. _mySql.Select(agent => agent.Pid), .. _postgreSql.Values.Select(process => process.Id)];
 
+    /// <summary>The logs of the MySQL or MariaDB agents.</summary>
+    public IEnumerable<string> LogPaths => _mySql.Select(agent => agent.LogPath);
+
+    /// <summary>Sends SIGKILL to one MySQL or MariaDB agent and starts it again.</summary>
+    public Task RestartAsync(int index) => _mySql[index].RestartAsync();
+
     /// <summary>Sends SIGKILL to the last MySQL or MariaDB agent and starts it again.</summary>
-    public Task RestartLastAsync() => _mySql[^1].RestartAsync();
+    public Task RestartLastAsync() => RestartAsync(_mySql.Count - 1);
 
     /// <summary>Sends SIGKILL to every agent and starts it again.</summary>
     public async Task RestartAsync()
