@@ -293,7 +293,9 @@ public sealed class DatabaseServer : IDatabaseServer
         string[] writable = Flavor.IsMariaDb ? ["--read-only=OFF"] : ["--super-read-only=OFF", "--read-only=OFF"];
         // Gone before the new process makes its own, so that a connection attempt cannot end in the old one.
         File.Delete(SocketPath);
-        _process?.Dispose();
+
+        // Another thread may ask whether the server runs while it starts.
+        using var ended = _process;
         _process = await ServerLauncher.StartAsync(
             [
                 .. NetworkHost?.Enter ?? [],

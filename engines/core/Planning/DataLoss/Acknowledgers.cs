@@ -50,9 +50,8 @@ sealed class Acknowledgers
     public IReadOnlyList<string> FindUnreachable()
     {
         var silent = _direct
-            .Where(MayHaveAcknowledged)
+            .Where(member => !member.IsLastCheckValid && MayHaveAcknowledged(member))
             .Concat(_strays.Where(MayHaveJoined))
-            .Where(member => !member.IsLastCheckValid)
             .ToList();
         var others = NamesStandbys ? FindOthersByName(silent) : FindOthersByCount(silent);
         return [.. silent.Select(member => member.Key.ToString()), .. others];
@@ -134,10 +133,12 @@ sealed class Acknowledgers
     bool MayHaveReturned(ClusterMember member) =>
         (_old.HoldsProtectedTerm || _old.IsSilent) && !(member.DownSince <= _primary.SeenAt + ProbeRound);
 
-    // Its last probe may predate its rejoin or its move to this primary. A former primary needs a manager for a rejoin.
+    // Its last probe may predate its rejoin or its move to this primary. A rejoining openGauss server acknowledges
+    // commits while it is still fenced, and shows no position.
     bool MayHaveJoined(ClusterMember member) =>
         _old.HoldsProtectedTerm
-        && member is { HasDeparted: false } and not { IsDemoted: true, PredatesTerm: true }
+        && !member.HasDeparted
+        && (!member.IsLastCheckValid || member.IsKeptDown())
         && MayHaveReturned(member);
 
     bool IsWaitedFor(ClusterMember member) =>
