@@ -9,6 +9,7 @@
  *   ask_for_replicas         It ignores a demoted server's list of replicas, which stays stale for minutes after a
  *                            partition. A manager that reaches only that server fences it.
  *   recovery_stays_in_store  It continues on the copy while it holds locks on a majority of all members.
+ *   require_stops_all        It does not wait for a replica whose host has refused every connection.
  *   durable_stop             On MySQL and MariaDB, a stopped receiver starts again with its server. A protected
  *                            cluster waits for the write lease instead.
  *   earlier_primaries_count  It reports an earlier unfenced primary, but `require` does not refuse because of it.

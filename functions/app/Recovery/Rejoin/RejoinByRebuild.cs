@@ -216,7 +216,8 @@ public sealed class RejoinByRebuild(
 
     // A successor that has restarted may have been restored, and the former primary may then hold the only copy of its
     // commits. A standby that has followed it since the failover could not stream from a restored one. In a
-    // protected cluster any standby proves that, because a restored primary is fenced before one can follow it.
+    // protected cluster any standby counts, because a restored primary is fenced. One that is as old can follow it
+    // sooner, and the former primary's commits then remain only in its exported WAL.
     private async Task<bool> KeepsItsCommitsAsync(
         EpochTicket ticket,
         InstanceSnapshot successor,
