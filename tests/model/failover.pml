@@ -17,7 +17,8 @@
  *   G1_stays_replaced   A replaced primary is not accepted again while its successor is still a primary, unless an
  *                       operator gave it the role back. This is checked only while the managers share the store.
  *   G4_working_primary  No fence hits the only writer while a counted replica follows it, unless a recovery is
- *                       replacing that writer.
+ *                       replacing that writer. A manager's own fence is held to the replicas that it reaches, unless
+ *                       `count_unreached` is set.
  *
  * The assumptions:
  *
@@ -26,6 +27,7 @@
  *   - A probe is a snapshot, and a veto is current. Between recoveries, a probe and its fence or rejoin are one step.
  *     So are an epoch check and its change, except that a recovery's fence and promotion can arrive late.
  *   - A manager that reaches a server can withdraw every pending fence on it, including those of other managers.
+ *   - With `leased`, a silent primary is suspended before the promotion and stays so, which lease.pml checks.
  *   - Servers restart read-only, and a crash drops the requests that were on their way.
  *   - The store is atomic. A manager that loses it does not return, so merging a copy is not modeled.
  *   - The store is restored only while the cluster is healthy. An operator fails back only while no recovery is open.
@@ -79,7 +81,6 @@ typedef Record {
     byte primary;
     byte demoted;
     byte reported;          /* Servers that operators are told may still take writes. */
-    byte leftOver;          /* Replicas of a replaced primary that still have to be pointed at the new one. */
     byte epochOwner = NONE; /* The manager with the newest epoch. Epochs are only compared, so this replaces them. */
     bool open;              /* A recovery has fenced the primary and stopped receivers, and has not ended. */
     byte candidate = NONE;  /* The server that was asked to become the primary, while the outcome is unknown. */
@@ -152,7 +153,7 @@ inline finish() {
 
 /* The caller has put the replicas that follow the server into `followers`. */
 inline fence(s) {
-    CHECK(G4_working_primary, writable != ONLY(s) || (followers & COUNTED) == 0 || HAS(replaced, s));
+    CHECK(G4_working_primary, only_writers || writable != ONLY(s) || (followers & COUNTED) == 0 || HAS(replaced, s));
     writable = writable & ~ONLY(s)
 }
 
@@ -173,14 +174,13 @@ inline reinstate(s) {
 /*
  * The gate. More than half of the primary's counted replicas must answer and say that they receive nothing from it.
  *
- * A replica whose receiver is stopped is a witness only for the recovery that stopped it. To everybody else, the
- * stopped receiver may be the only sign that a manager with another store has a promotion under way.
+ * One of them must try to connect and fail, unless this recovery has stopped their receivers.
  */
 inline mayFailOver(p) {
     members = OTHERS(p) & COUNTED;
     witnesses = members & SEEN & REPLICAS(p);
     witnesses = (witness_not_receiving -> witnesses & ~STREAMING_FROM(p) : witnesses);
-    witnesses = (witness_not_stopped && !VIEW.open -> witnesses & receiverOn : witnesses);
+    witnesses = (witness_tries && !VIEW.open && (witnesses & receiverOn) == 0 -> 0 : witnesses);
     allowed = !HAS(SEEN, p) && (gate -> 2 * SIZE(witnesses) > SIZE(members) : witnesses != 0);
 
     /* Somebody else has promoted a server if one that answers no longer replicates from the primary. */
@@ -200,7 +200,8 @@ inline maySwitchOver(p) {
  * and at least half of its replicas follow it. No other server may be a writer.
  *
  * A detached manager needs all replicas. Half of them is enough only to overlap with the gate's majority, and the
- * manager cannot know which replicas have left the gate's count since it lost the store.
+ * manager cannot know which replicas have left the gate's count since it lost the store. In a protected cluster
+ * it can do without one, because that one cannot commit alone.
  */
 inline mayReopen(p) {
     allowed = HAS(SEEN, p) && source[p] == NONE && (SEEN & writable & OTHERS(p)) == 0;
@@ -210,7 +211,7 @@ inline mayReopen(p) {
     :: else ->
         allowed = allowed && !HAS(writable | VIEW.demoted, p);
         allowed = allowed && (!reopen_needs_half || 2 * SIZE(followers) >= SIZE(OTHERS(p)));
-        allowed = allowed && (!detached_reopen_needs_all || !IS_DETACHED(me) || followers == OTHERS(p))
+        allowed = allowed && (!detached_reopen_needs_all || !IS_DETACHED(me) || protected || followers == OTHERS(p))
     fi
 }
 
@@ -283,10 +284,10 @@ inline begin() {
  * The manager fences the old primary and stops the receivers of the replicas that answered. If the old primary is
  * silent, the request stays on its way and the fence is reported as unconfirmed.
  *
- * The policy `require` then goes on only if commits wait for a replica and every replica is stopped, including those
- * that have left the gate's count. Otherwise the recovery stays open until it is resumed or undone.
+ * The policy `require` then goes on only if the write lease has expired, or if commits wait for a replica and every
+ * replica is stopped or refuses connections. Otherwise the recovery stays open until it is resumed or undone.
  *
- * A silent server that an earlier recovery demoted may be a writer too. It is reported, and `require` refuses.
+ * A silent server that an earlier recovery demoted may be a writer too, and is reported.
  */
 inline fenceOldPrimary() {
     if
@@ -305,27 +306,26 @@ inline fenceOldPrimary() {
             printf("manager %d stops set %d; the fence of server %d is late\n", me, MINE.replicas, former);
             lateFence = lateFence | (ONLY(former) & running);
             VIEW.reported = (report_unconfirmed -> VIEW.reported | ONLY(former) : VIEW.reported);
-            members = (require_stops_all -> OTHERS(former) : OTHERS(former) & COUNTED);
+            writable = (leased -> writable & ~ONLY(former) : writable);
+            members = OTHERS(former) & ~KNOWN_DOWN & ~MINE.replicas;
             if
-            :: policy_require && require_refuses && !(synchronous && (members & ~MINE.replicas) == 0) -> endRecovery()
+            :: policy_require && require_refuses && !leased && !(synchronous && members == 0) -> endRecovery()
             :: else
             fi
         fi;
         members = VIEW.demoted & OTHERS(former) & ~MINE.replicas;
-        if
-        :: earlier_primaries_count && members != 0 ->
-            VIEW.reported = (report_unconfirmed -> VIEW.reported | members : VIEW.reported);
-            if :: policy_require -> endRecovery() :: else fi
-        :: else
-        fi
+        VIEW.reported = (report_unconfirmed -> VIEW.reported | members : VIEW.reported)
     :: else -> endRecovery()
     fi
 }
 
-/* The manager records the candidate and then sends the request. Whoever sees the outcome closes the recovery. */
+/*
+ * The manager checks that no replica has left the old primary, records the candidate and then sends the request.
+ * Whoever sees the outcome closes the recovery.
+ */
 inline promote(s) {
     if
-    :: MAY_CHANGE(ONLY(s)) ->
+    :: MAY_CHANGE(ONLY(s)) && !(probe_before_promotion && (MINE.replicas & ~REPLICAS(MINE.old)) != 0) ->
         printf("manager %d asks server %d to become the primary\n", me, s);
         withdrawFences(s);
         VIEW.candidate = s;
@@ -355,10 +355,9 @@ inline reopen() {
 
 /* ---------------------------------------------------------------- What a manager does between recoveries */
 
-/* The candidate has become a primary. Only the record in which the recovery is open repoints its replicas. */
+/* The candidate has become a primary. */
 inline closeRecovery(s) {
     printf("manager %d sees that server %d is promoted\n", me, s);
-    VIEW.leftOver = (VIEW.open -> OTHERS(s) & OTHERS(VIEW.primary) : 0);
     VIEW.primary = s;
     VIEW.demoted = VIEW.demoted & ~ONLY(s);
     VIEW.candidate = NONE;
@@ -373,10 +372,10 @@ inline closeRecovery(s) {
  *   - Otherwise, if every other server answers, is known to be down, or streams from it, it is accepted as the primary.
  *   - Otherwise a silent server may be a writer. The manager neither fences nor accepts, and keeps reporting it.
  *
- * The server's own list of connected replicas counts, because the manager may not reach those replicas itself.
+ * The server's own list of replicas is no evidence, because it stays stale for minutes after a partition.
  */
 inline revalidate(s) {
-    members = (ask_for_replicas -> STREAMING_FROM(s) : STREAMING_FROM(s) & SEEN);
+    members = STREAMING_FROM(s) & SEEN;
     followers = (ignore_left_behind -> members & COUNTED : members);
     allowed = revalidate_demotion && followers != 0 && (SEEN & writable) == ONLY(s);
     if
@@ -390,7 +389,7 @@ inline revalidate(s) {
         if
         :: HAS(VIEW.demoted, s) && !(allowed && doubt_does_not_fence) ->
             printf("manager %d fences the demoted server %d and sees set %d\n", me, s, SEEN);
-            followers = STREAMING_FROM(s);
+            followers = (count_unreached -> STREAMING_FROM(s) : members);
             fence(s);
             VIEW.reported = VIEW.reported & ~ONLY(s)
         :: else
@@ -399,21 +398,17 @@ inline revalidate(s) {
 }
 
 /*
- * A demoted server, or a replica of one, is pointed at the primary. The demotion may be stale, and its replicas may be
- * following the real primary. So a replica is moved only if this record's own recovery left it over, and then only if
- * its receiver is stopped, or if it was left behind and a fresh probe shows that its source takes no writes.
- * A server on which the other manager holds the lock is left alone.
+ * A demoted server, or a replica of one, is pointed at the primary. A rejoin takes the cluster's lock on that server,
+ * which the other manager holds from its probe of an old primary until it has reopened it.
  */
-#define LEFT_OVER(s) (VIEW.leftOver & (~receiverOn | (HAS(writable, s) -> 0 : ~COUNTED)))
-#define MOVABLE(s) (rejoin_checks_source -> LEFT_OVER(s) : ALL)
-#define STRAYS_OF(s) (HAS(VIEW.demoted, s) -> (ONLY(s) & REPLICAS(NONE)) | (REPLICAS(s) & MOVABLE(s)) : 0)
-#define STRAYS ((STRAYS_OF(0) | STRAYS_OF(1) | STRAYS_OF(2)) & ~writable & (rejoin_takes_lock -> ~THEIRS.locks : ALL))
+#define STRAYS_OF(s) (HAS(VIEW.demoted, s) -> (ONLY(s) & REPLICAS(NONE)) | REPLICAS(s) : 0)
+#define REOPENING (rejoin_takes_lock && THEIRS.kind == Reopen -> THEIRS.locks & ONLY(THEIRS.old) : 0)
+#define STRAYS ((STRAYS_OF(0) | STRAYS_OF(1) | STRAYS_OF(2)) & ~writable & ~REOPENING)
 
 inline rejoin(s) {
     printf("manager %d points server %d at server %d\n", me, s, VIEW.primary);
     REACHED(reach_rejoin, source[s] == NONE);
     source[s] = VIEW.primary;
-    VIEW.leftOver = VIEW.leftOver & ~ONLY(s);
     receiverOn = receiverOn | ONLY(s);
     VIEW.reported = VIEW.reported & ~ONLY(s)
 }
@@ -473,13 +468,13 @@ inline crash(s) {
     recovery[1].locks = recovery[1].locks & ~ONLY(s)
 }
 
-/* A server starts read-only. A receiver that a recovery has stopped stays stopped only with `durable_stop`. */
+/* A server starts read-only. MySQL and MariaDB start a receiver that a recovery has stopped. */
 inline restart(s) {
     printf("server %d restarts\n", s);
     running = running | ONLY(s);
     if
     :: source[s] == NONE && restarts_writable -> writable = writable | ONLY(s)
-    :: source[s] != NONE && !durable_stop -> receiverOn = receiverOn | ONLY(s)
+    :: source[s] != NONE && !stop_survives_restart -> receiverOn = receiverOn | ONLY(s)
     :: else
     fi
 }
@@ -491,20 +486,16 @@ inline becomePrimary(s) {
     replaced = replaced & ~ONLY(s)
 }
 
-/*
- * Manager 1 loses the store for good and goes on with a copy. A recovery belongs to the store in which it began: the
- * copy neither continues nor undoes it, because the other manager may do so in the store.
- */
+/* Manager 1 loses the store for good, and goes on with a copy that includes any open recovery. */
 inline detach() {
     printf("manager 1 loses the store\n");
     detached = true;
     record[1].primary = record[0].primary;
     record[1].demoted = record[0].demoted;
     record[1].reported = record[0].reported;
-    record[1].leftOver = (recovery_stays_in_store -> 0 : record[0].leftOver);
     record[1].candidate = record[0].candidate;
-    record[1].open = record[0].open && !recovery_stays_in_store;
-    record[1].epochOwner = (recovery_stays_in_store -> NONE : record[0].epochOwner)
+    record[1].open = record[0].open;
+    record[1].epochOwner = record[0].epochOwner
 }
 
 /*
@@ -530,7 +521,7 @@ end:
     do
     :: atomic { faultsLeft > 0 && running != 0 -> choose(running); d_step { faultsLeft--; crash(chosen); finish() } }
     :: atomic { running != ALL -> choose(~running); d_step { restart(chosen); finish() } }
-    :: d_step { faultsLeft > 0 && !detached -> faultsLeft--; detach() }
+    :: d_step { faultsLeft > 0 && loses_store > (NO_RECOVERY -> 0 : 1) && !detached -> faultsLeft--; detach() }
     :: atomic {
         lateFence != 0 -> choose(lateFence);
         d_step {
@@ -590,6 +581,9 @@ end:
 init {
     atomic {
 #include "switches.pml"
+        policy_require = policy_require || protected;
+        synchronous = synchronous || protected;
+        leased = leased || protected;
         faultsLeft = faults;
         recoveriesLeft = recoveries;
         if

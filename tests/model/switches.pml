@@ -1,26 +1,12 @@
 /*
  * The switches of failover.pml, with their defaults. The verifier reads each from the environment variable of the same
  * name when it starts, so one compiled verifier serves every check. checks.txt says which values are tested.
- *
- * The C# code is weaker than these safeguards, so their counterexamples apply to it:
- *
- *   witness_not_stopped      It counts a replica whose receiver was stopped since the primary's last report, if another
- *                            replica tries and fails to connect.
- *   ask_for_replicas         It ignores a demoted server's list of replicas, which stays stale for minutes after a
- *                            partition. A manager that reaches only that server fences it.
- *   recovery_stays_in_store  It continues on the copy while it holds locks on a majority of all members.
- *   require_stops_all        It does not wait for a replica whose host has refused every connection.
- *   durable_stop             On MySQL and MariaDB, a stopped receiver starts again with its server. A protected
- *                            cluster waits for the write lease instead.
- *   earlier_primaries_count  It reports an earlier unfenced primary, but `require` does not refuse because of it.
- *   rejoin_checks_source     It checks only that the new primary has not become a replica.
- *   rejoin_takes_lock        It takes the cluster's lock rather than the primary lock.
  */
 
 /* Who may start a recovery */
 SAFEGUARD(gate)                      /* More than half of the counted replicas are witnesses; off, one is enough. */
 SAFEGUARD(witness_not_receiving)     /* A replica that still receives from the primary is no witness. */
-SAFEGUARD(witness_not_stopped)       /* A replica whose receiver somebody else stopped is no witness. */
+SAFEGUARD(witness_tries)             /* One witness must try to connect; stopped receivers alone prove nothing. */
 SAFEGUARD(veto)                      /* A manager that reaches the primary vetoes through the store. */
 SAFEGUARD(reopen_needs_half)         /* A read-only primary is reopened only if half of its replicas follow it. */
 SAFEGUARD(detached_reopen_needs_all) /* A manager without the store needs all of them. */
@@ -32,24 +18,19 @@ SAFEGUARD(server_locks)              /* A recovery holds the lock on a majority 
 SAFEGUARD(detached_majority)         /* A manager without the store holds it on a majority of all servers. */
 SAFEGUARD(session_ends_with_lock)    /* A manager that has lost the lock on a server cannot change that server. */
 SAFEGUARD(probe_under_locks)         /* The deciding probe is made after the locks are taken. */
-SAFEGUARD(recovery_stays_in_store)   /* A recovery that began in the store does not continue on a copy. */
+SAFEGUARD(probe_before_promotion)    /* A promotion needs replicas that still name the old primary. */
 
 /* Fences */
 SAFEGUARD(report_unconfirmed)        /* An unconfirmed fence is reported. */
 SAFEGUARD(require_refuses)           /* `require` refuses while the old primary could acknowledge writes. */
-SAFEGUARD(require_stops_all)         /* For that test, replicas that have left the gate's count still count. */
-SAFEGUARD(earlier_primaries_count)   /* A silent primary that an earlier recovery demoted counts as unfenced. */
-SAFEGUARD(durable_stop)              /* A stopped receiver stays stopped when its server restarts. */
 SAFEGUARD(withdraw_fences)           /* Pending fences are withdrawn before a server takes writes again. */
 
 /* Stored demotions */
 SAFEGUARD(revalidate_demotion)       /* A demoted writer that others follow is not simply fenced. */
-SAFEGUARD(ask_for_replicas)          /* Its own list of connected replicas counts as evidence. */
 SAFEGUARD(ignore_left_behind)        /* A replica that the failover left behind is no evidence. */
 SAFEGUARD(silent_may_write)          /* It is not accepted while a silent server may be a writer. */
 SAFEGUARD(doubt_does_not_fence)      /* It is not fenced for that reason either. */
-SAFEGUARD(rejoin_checks_source)      /* A demotion alone does not move the replicas of the demoted server. */
-SAFEGUARD(rejoin_takes_lock)         /* A rejoin leaves alone a server that another manager has locked. */
+SAFEGUARD(rejoin_takes_lock)         /* A rejoin leaves alone a server that another manager is reopening. */
 
 /* Self-fencing (lease.pml) */
 SAFEGUARD(self_fencing)              /* The agent suspends a primary whose write lease has expired. */
@@ -85,16 +66,22 @@ SETTING(reach_resumed, 0)            /* Goal: a promotion that was given up is r
 SETTING(reach_starved_undo, 0)       /* Goal: the old primary gets its role back while the candidate is down. */
 
 /* The cluster */
+SETTING(protected, 0)                /* Turns the next three on. */
+SETTING(leased, 0)                   /* The primary's agent holds a write lease. */
 SETTING(policy_require, 0)           /* The data loss policy is `require`. */
 SETTING(synchronous, 0)              /* A commit waits for one replica, without a timeout. */
+SETTING(stop_survives_restart, 0)    /* PostgreSQL and openGauss: a stopped receiver stays stopped. */
 SETTING(one_uncounted, 0)            /* Server 2 has left the gate's count. */
 
 /* Bounds. Partitions, manager crashes, stalls and delays are unbounded. */
 SETTING(faults, 2)                   /* Server crashes, loss of the store, restored stores and manual failbacks. */
+SETTING(loses_store, 2)              /* A manager loses the store: 0 never, 1 between recoveries, 2 at any time. */
+SETTING(only_writers, 0)             /* Skips G4_working_primary, to search past one of its known limits. */
 SETTING(recoveries, 3)               /* Failovers, switchovers, undos and reopenings that are started. */
 
 /* Each of these drops an assumption, to show a known limit of the protocol. */
 SETTING(count_everybody, 0)          /* G1_no_minority also counts the replica that has left the count. */
+SETTING(count_unreached, 0)          /* G4_working_primary also counts replicas that the manager does not reach. */
 SETTING(restarts_writable, 0)        /* A server without a source starts writable. */
 SETTING(operator_ignores_fences, 0)  /* The operator fails back with SQL while a fence is on its way. */
 
