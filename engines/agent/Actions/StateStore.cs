@@ -12,11 +12,13 @@ namespace Ham4Db.Agent.Actions;
 internal class StateStore
 {
     private const int MostOperations = 500;
+    private const int TestBytes = 4096;
     private readonly string _operations;
     private readonly string _state;
     private readonly string _lease;
     private readonly string _term;
     private readonly string _drill;
+    private readonly string _test;
 
     public StateStore(string folder)
     {
@@ -26,6 +28,7 @@ internal class StateStore
         _lease = Path.Combine(folder, "lease.json");
         _term = Path.Combine(folder, "term.json");
         _drill = Path.Combine(folder, "drill.json");
+        _test = Path.Combine(folder, ".write-test");
         if (!Directory.Exists(folder))
         {
             Directory.CreateDirectory(folder, Own);
@@ -49,6 +52,21 @@ internal class StateStore
     public void SaveLease(StoredLease lease) => Write(_lease, lease, StoredJson.Default.StoredLease);
 
     public void SaveState(StoredState state) => Write(_state, state, StoredJson.Default.StoredState);
+
+    /// <summary>Whether a small file can be written.</summary>
+    public bool TryWrite()
+    {
+        try
+        {
+            Replace(_test, new byte[TestBytes]);
+            File.Delete(_test);
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     public StoredOperation? LoadOperation(string id) =>
         PathOf(id) is var path && File.Exists(path) ? ReadOperation(path) : null;

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using Ham4Db.Agent.Access;
+using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Hosting;
@@ -21,6 +22,7 @@ internal sealed class Heartbeat(
     WriteLease lease,
     ServerProof proof,
     OwnCertificate certificate,
+    StateDiskWatch disk,
     HttpClients clients,
     TimeProvider time,
     ILogger logger
@@ -278,7 +280,8 @@ internal sealed class Heartbeat(
                 : null,
             !proof.IsProven,
             proof.Problem,
-            certificate.Files?.FindNearExpiry(time.GetUtcNow())
+            certificate.Files?.FindNearExpiry(time.GetUtcNow()),
+            disk.IsFull
         );
 
     private HttpClient NewClient()

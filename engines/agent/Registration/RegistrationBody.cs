@@ -20,6 +20,7 @@ internal sealed record RegistrationBody(
     bool NeedsServer,
     string? IdentityProblem,
     DateTimeOffset? CertificateExpiresAt,
+    bool IsDiskFull,
     string? SilenceOf = null
 );
 

@@ -111,6 +111,14 @@ public sealed class OwnParts(
             yield return Expiring($"The certificate of the agent of {key}", expiry, key);
         }
 
+        if (agent.Report.IsDiskFull)
+        {
+            yield return AgentProblem(
+                $"The agent of {key} cannot write to its state directory, and refuses most actions. Free disk space there, or restore the permissions.",
+                key
+            );
+        }
+
         var unreached = agent.Report.UnreachedWitnesses.Split(' ');
         foreach (
             var replica in topology

@@ -12,6 +12,32 @@ public sealed class HeartbeatTests : IDisposable
 
     public void Dispose() => _programs.Dispose();
 
+    [Fact]
+    public async Task An_agent_that_cannot_write_its_state_says_so()
+    {
+        var bodies = new ConcurrentBag<string>();
+        await using var manager = WebApplication.CreateSlimBuilder().Build();
+        manager.Urls.Add("http://127.0.0.1:0");
+        manager.Run(async context =>
+        {
+            using var reader = new StreamReader(context.Request.Body);
+            bodies.Add(await reader.ReadToEndAsync(context.RequestAborted));
+        });
+        await manager.StartAsync(TestContext.Current.CancellationToken);
+        var options = RunningAgent.OptionsFor(_programs) with
+        {
+            Server = new() { Addresses = [new Uri(manager.Urls.Single())], Interval = TimeSpan.FromSeconds(0.2) },
+        };
+
+        // A directory in the place of the test file fails the write for root too.
+        Directory.CreateDirectory(Path.Combine(options.StateFolder, ".write-test"));
+        await using var agent = await RunningAgent.StartAsync(options);
+
+        await RunningAgent.EventuallyAsync("the manager hears of the disk", () =>
+            Task.FromResult(bodies.Any(body => body.Contains("\"isDiskFull\":true", StringComparison.Ordinal)))
+        );
+    }
+
     [Theory, InlineData("GET"), InlineData("POST")]
     public async Task A_manager_that_knows_one_way_hears_the_agent_though_it_refuses_the_other(string known)
     {

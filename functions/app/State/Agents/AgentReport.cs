@@ -48,6 +48,9 @@ public sealed record AgentReport
     /// <summary>When its certificate expires; null unless the renewal is overdue.</summary>
     public DateTimeOffset? CertificateExpiresAt { get; init; }
 
+    /// <summary>It cannot write to its state directory.</summary>
+    public bool IsDiskFull { get; init; }
+
     /// <summary>How it speaks.</summary>
     public AgentProtocol Protocol { get; init; }
 

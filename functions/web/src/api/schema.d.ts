@@ -77,6 +77,8 @@ export interface components {
             certificateExpiresAt?: null | string;
             /** @description Asks for how long the agent of this primary has not requested its write lease. */
             silenceOf?: null | string;
+            /** @description The agent cannot write to its state directory. */
+            isDiskFull?: null | boolean;
         };
         /**
          * @description How an agent speaks.

@@ -88,6 +88,7 @@ internal sealed record AgentView(
 /// <param name="IdentityProblem">Why the agent's server is not the one at its address. Such a heartbeat registers nothing.</param>
 /// <param name="CertificateExpiresAt">When the agent's certificate expires, if its renewal is overdue.</param>
 /// <param name="SilenceOf">Asks for how long the agent of this primary has not requested its write lease.</param>
+/// <param name="IsDiskFull">The agent cannot write to its state directory.</param>
 internal sealed record AgentBody(
     string? Engine,
     string? Address,
@@ -104,7 +105,8 @@ internal sealed record AgentBody(
     bool? NeedsServer = null,
     string? IdentityProblem = null,
     DateTimeOffset? CertificateExpiresAt = null,
-    string? SilenceOf = null
+    string? SilenceOf = null,
+    bool? IsDiskFull = null
 );
 
 /// <summary>An agent's request for its server's write lease.</summary>

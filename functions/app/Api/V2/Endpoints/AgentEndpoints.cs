@@ -109,6 +109,7 @@ internal sealed class AgentEndpoints(
             IsSuspended = body.Lease?.IsSuspended ?? false,
             UnreachedWitnesses = string.Join(' ', body.Lease?.Unreached ?? []),
             CertificateExpiresAt = body.CertificateExpiresAt,
+            IsDiskFull = body.IsDiskFull ?? false,
         };
         HostAuthenticator.EnsureOwn(context, report);
         var answer = body.IdentityProblem is { Length: > 0 } problem
