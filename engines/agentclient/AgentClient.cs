@@ -18,6 +18,9 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
     // No manager counts this far, and the epoch has to stay exact in JSON.
     private const ulong HighestEpoch = 1UL << 52;
 
+    // A stream that has lost the end of its action looks like a slow action, so the agent is asked again.
+    private static readonly TimeSpan LongestWatch = TimeSpan.FromSeconds(10);
+
     private readonly AgentChannels _channels = new(options);
     private readonly ConcurrentDictionary<string, long> _epochs = new(StringComparer.Ordinal);
 
@@ -342,7 +345,8 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
                 progress?.Report(last);
                 if (last.Status == OperationStatus.OperationRunning)
                 {
-                    last = await WatchAsync(agent, request.OperationId, Left(), progress, cancellationToken) ?? last;
+                    var watch = Shorter(Left(), LongestWatch);
+                    last = await WatchAsync(agent, request.OperationId, watch, progress, cancellationToken) ?? last;
                 }
                 if (last.Status == OperationStatus.OperationSucceeded)
                 {
@@ -365,6 +369,15 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
                 )
             {
                 // It may come back, and then it knows what became of it.
+            }
+            catch (InstanceOperationException exception)
+                when (last is not null && exception is { MayStillHappen: false, InnerException: RpcException })
+            {
+                // The agent refuses to repeat an interrupted action, whose first run may have had its effect.
+                throw new InstanceOperationException(exception.Message, exception.InnerException)
+                {
+                    MayStillHappen = true,
+                };
             }
 
             if (Left() <= TimeSpan.Zero)
