@@ -10,6 +10,7 @@ namespace Ham4Db.Managers.Tests;
 public sealed class RoutingTests
 {
     private const string Long = "Set HAM4DB_ALL_TESTS=1 to run it.";
+    private const int Kill = 9;
     private const int Budget = 20_000;
 
     public static bool RunsAll => Environment.GetEnvironmentVariable("HAM4DB_ALL_TESTS") == "1";
@@ -262,6 +263,45 @@ public sealed class RoutingTests
                 Cancellation
             );
         }
+    }
+
+    [Fact]
+    public async Task A_server_that_HAProxy_cannot_connect_to_is_not_promoted()
+    {
+        await using var cluster = Create("haproxy");
+        await cluster.StartAsync("mariadb");
+        var (cutOff, reached) = cluster.Servers[1].Port < cluster.Servers[2].Port ? (1, 2) : (2, 1);
+
+        // The name identifies the member, as behind NAT, and the server does not listen on the other address.
+        var port = cluster.Servers[cutOff].Port;
+        await ReconfigureAsync(
+            cluster,
+            "haproxy.cfg",
+            $"server db{cutOff + 1} 127.0.0.1:{port}",
+            $"server 127.0.0.1:{port} 127.0.0.2:{port}"
+        );
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[0]);
+        await cluster.UntilAsync("HAProxy has no finding", async () =>
+            !(await cluster.GetAsync(cluster.ClusterPath)).Contains("HAProxy", StringComparison.Ordinal)
+        );
+
+        var refusal = await cluster.SwitchAsync(cluster.Servers[cutOff], Budget);
+        Assert.Contains($"A router cannot connect to 127.0.0.1:{port}", refusal, StringComparison.Ordinal);
+
+        cluster.Servers[0].Kill();
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[reached]);
+    }
+
+    [Fact]
+    public async Task A_switchover_that_no_router_follows_says_so()
+    {
+        await using var cluster = Create("haproxy");
+        await cluster.StartAsync("mariadb");
+        cluster.Router.Signal(Kill);
+
+        var answer = await cluster.SwitchAsync(cluster.Servers[1], Budget);
+
+        Assert.Contains("No router sends writes to", answer, StringComparison.Ordinal);
     }
 
     [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]

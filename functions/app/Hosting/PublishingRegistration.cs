@@ -17,6 +17,7 @@ internal static class PublishingRegistration
             .AddSingleton<RouteDecisions>()
             .AddSingleton<RouterUpdater>()
             .AddSingleton<RouterHolds>()
+            .AddSingleton<RouterReach>()
             .AddSingleton<RouterWatch>()
             .AddSingleton<PrimaryAnnouncer>()
             .AddSingleton(provider => new PrimaryPublication(

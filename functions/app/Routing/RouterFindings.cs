@@ -85,7 +85,8 @@ internal static class RouterFindings
         return [.. topology.Members.Keys.Where(key => missing.Contains($"{key}")).Order()];
     }
 
-    private static async Task<IReadOnlyList<RouterStatus>> ReadRoutersAsync(
+    /// <summary>The stored status of each of a cluster's routers.</summary>
+    public static async Task<IReadOnlyList<RouterStatus>> ReadRoutersAsync(
         FleetStore store,
         Ham4DbOptions options,
         string clusterId,

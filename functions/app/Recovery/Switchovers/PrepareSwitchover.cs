@@ -2,6 +2,7 @@ using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.State.Recovery;
 
@@ -13,9 +14,13 @@ public sealed class PrepareSwitchover(
     TopologyReader reader,
     EpochSessionFactory guard,
     ReplicationCredentialSource credentials,
-    SwitchoverPreflight preflight
+    SwitchoverPreflight preflight,
+    RouterReach routers
 )
 {
+    // This outlasts one lost packet, and clients still write meanwhile.
+    private static readonly TimeSpan RouterPatience = TimeSpan.FromSeconds(2);
+
     /// <summary>Runs the activity. It changes no setting, but PostgreSQL servers reload their files.</summary>
     [Function(DurableNames.PrepareSwitchover)]
     public async Task<PreparedRecovery> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
@@ -27,7 +32,9 @@ public sealed class PrepareSwitchover(
             dead: null,
             cancellationToken
         );
-        var plan = await preflight.PlanAsync(topology, SwitchoverChoice.Of(input.Request), cancellationToken);
+        var unreached = await routers.FindUnreachedAsync(topology, RouterPatience, cancellationToken);
+        var choice = SwitchoverChoice.Of(input.Request) with { Unreached = unreached };
+        var plan = await preflight.PlanAsync(topology, choice, cancellationToken);
         var serverId = topology.Members.TryGetValue(plan.OldPrimary, out var old)
             ? DirectoryEntry.IdentityOf(old.Snapshot)
             : "";

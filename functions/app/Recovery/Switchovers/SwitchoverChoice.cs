@@ -14,6 +14,9 @@ public sealed record SwitchoverChoice(
     string? Site = null
 )
 {
+    /// <summary>The members that a router has just failed to connect to. A dry run does not test that.</summary>
+    public IReadOnlyList<InstanceKey> Unreached { get; init; } = [];
+
     /// <summary>The choice of a stored request.</summary>
     public static SwitchoverChoice Of(RecoveryRequest request) =>
         new(request.Designated, request.ChooseSuccessor, request.BudgetMilliseconds, request.Site);

@@ -31,11 +31,12 @@ public sealed class SwitchoverPreflight(
     )
     {
         var (shutsDown, staysPrimary, silence) = await AskAgentAsync(topology.Primary?.Key, cancellationToken);
+        var unlisted = await RouterFindings.FindUnroutableAsync(store, options, topology, cancellationToken);
         var policy = Policies.ForRecovery(options, topology) with
         {
             OldPrimaryStaysPrimary = staysPrimary,
             Site = choice.Site,
-            Unroutable = await RouterFindings.FindUnroutableAsync(store, options, topology, cancellationToken),
+            Unroutable = [.. unlisted, .. choice.Unreached],
         };
         var plan = RecoveryPlanner.PlanSwitchover(topology, policy, choice.Designated, choice.MayChoose);
         if (!plan.IsExecutable)
@@ -57,6 +58,12 @@ public sealed class SwitchoverPreflight(
 
         var (lines, findings) = await InspectAsync(topology, plan, terms, cancellationToken);
         lines.AddRange(await RouterFindings.BeforeSwitchoverAsync(store, options, plan, cancellationToken));
+        if (choice.Unreached.Contains(plan.Candidate!.Value))
+        {
+            var cutOff = $"A router cannot connect to {plan.Candidate}. Check the network between them.";
+            lines.Add(new(CheckTopic.Router, CheckStatus.Fail, cutOff));
+        }
+
         if (silence is not null)
         {
             lines.Add(silence);

@@ -1,20 +1,24 @@
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Verification;
 
 /// <summary>
-/// The last step of every recovery that did its work: the primary accepts a new connection, and would acknowledge a
-/// commit with the desired durability. It writes nothing, because the manager has no table of its own.
+/// The last step of every recovery that did its work: the primary accepts a new connection and would acknowledge a
+/// commit with the desired durability, and a router sends writes to it. The step writes nothing to the primary, because
+/// the manager has no table there.
 /// </summary>
 public sealed class VerifyCommit(
     EngineRegistry engines,
     AccessChecks access,
     FleetStore store,
+    Ham4DbOptions options,
     RecoveryTimeline timeline,
     TimeProvider time
 )
@@ -39,10 +43,13 @@ public sealed class VerifyCommit(
         var desired = (await store.States.GetAsync(plan.ClusterId, cancellationToken)).Desired.Durability;
         var connecting = access.CheckPrivilegesAsync(primary, cancellationToken);
         var locking = access.CheckCommitLockAsync(primary, cancellationToken);
+        var routing = plan.Kind.ChangesPrimary()
+            ? WaitForRouterAsync(plan.ClusterId, primary, cancellationToken)
+            : Task.FromResult<string?>(null);
         var commits = await WaitForCommitsAsync(primary, plan, desired, cancellationToken);
         var connection = await connecting is { Topic: CheckTopic.Connection } refused ? refused.Description : null;
         var locked = (await locking)?.Description;
-        List<string> missing = [.. new[] { connection ?? locked, commits }.OfType<string>()];
+        List<string> missing = [.. new[] { connection ?? locked, commits, await routing }.OfType<string>()];
 
         var message = $"Verify that {primary} accepts a new connection and would acknowledge a commit.";
         await timeline.RecordAsync(input.Ticket, Step, primary, message, string.Join(' ', missing), startedAt);
@@ -53,6 +60,31 @@ public sealed class VerifyCommit(
         plan.Kind.ReplacesSource() || plan.Kind == RecoveryKind.DeadStandby
             ? (await store.Clusters.FindAsync(plan.ClusterId, cancellationToken))?.Primary
             : plan.Candidate;
+
+    /// <returns>Why no router sends writes to the primary; null if one does, or if the cluster has none.</returns>
+    private async Task<string?> WaitForRouterAsync(
+        string clusterId,
+        InstanceKey primary,
+        CancellationToken cancellationToken
+    )
+    {
+        var started = time.GetTimestamp();
+        while (true)
+        {
+            var routers = await RouterFindings.ReadRoutersAsync(store, options, clusterId, cancellationToken);
+            if (routers.Count == 0 || routers.Any(router => router.Primary == primary))
+            {
+                return null;
+            }
+
+            if (routers.All(router => router.HasFailed) || time.GetElapsedTime(started) >= Patience)
+            {
+                return $"No router sends writes to {primary} yet. {routers[0].Problem}".TrimEnd();
+            }
+
+            await Task.Delay(Pause, time, cancellationToken);
+        }
+    }
 
     /// <returns>What keeps a commit from being acknowledged as desired; null for nothing.</returns>
     private async Task<string?> WaitForCommitsAsync(

@@ -68,6 +68,23 @@ internal sealed class HAProxySession(
     public ConnectCounts? CountConnects(InstanceKey server) =>
         writers.Find(writer => writer.Member == server) is { } found ? counts.GetValueOrDefault(found.Name) : null;
 
+    // The recipe's Lua script adds this command. Without it, HAProxy answers with its help text.
+    public async Task<bool?> ConnectsToAsync(InstanceKey server, CancellationToken cancellationToken)
+    {
+        if (writers.Find(writer => writer.Member == server) is not { } listed)
+        {
+            return null;
+        }
+
+        var command = $"ham4db connect {listed.Backend} {listed.Name}";
+        return await HAProxySocket.SendAsync(admin, [command], cancellationToken) switch
+        {
+            ["connected"] => true,
+            ["failed"] => false,
+            _ => null,
+        };
+    }
+
     public Task<RouterSetup> InspectAsync(CancellationToken cancellationToken)
     {
         var added = writers.Where(server =>

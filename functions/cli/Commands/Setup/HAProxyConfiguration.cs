@@ -19,6 +19,13 @@ internal static partial class HAProxyConfiguration
           while txn.f:nbsrv(backend) == 0 do core.msleep(50) end
         end, 1)
 
+        core.register_cli({ "ham4db", "connect" }, "ham4db connect <backend> <server>", function(cli, _, _, backend, server)
+          local socket = core.tcp()
+          local connected = socket:connect(core.backends[backend].servers[server]:get_addr())
+          socket:close()
+          cli:send(connected and "connected\n" or "failed\n")
+        end)
+
         """;
 
     private const string Begin = "# Begin of Ham4Db's sections, which 'ham4db router add' replaces";
