@@ -17,7 +17,7 @@ static class PlanSteps
         [
             .. Fences(context),
             .. context
-                .Tree.Where(m => context.IsDirect(m) && m.IsLastCheckValid)
+                .Topology.Members.Values.Where(m => m.IsLastCheckValid && MayReceive(context, m))
                 .OrderBy(m => m.Key)
                 .Select(m => new PlanStep(
                     1,
@@ -262,4 +262,11 @@ static class PlanSteps
         return (member.IsDemoted || !member.IsLastCheckValid)
             && (context.Topology.IsPrimary(member.Key) || context.Topology.IsCoPrimary(member.Key));
     }
+
+    // A rejoining openGauss standby may have no source yet, and then takes any primary that answers.
+    static bool MayReceive(FailoverContext context, ClusterMember member) =>
+        context.IsInTree(member)
+            ? context.IsDirect(member)
+            : member.Key != context.Old.Key
+                && member is { Key.Engine: DatabaseEngine.OpenGauss, IsDemoted: true, Snapshot.IsReplica: true };
 }
