@@ -31,6 +31,12 @@ public sealed partial class ClusterTopology
     /// <summary>Direct replicas, in the order of their keys.</summary>
     public IReadOnlyList<ClusterMember> ReplicasOf(InstanceKey key) => _graph.ReplicasOf(key);
 
+    /// <summary>The direct replicas whose receivers are started, whether they are connected or not.</summary>
+    public IEnumerable<InstanceKey> ReceiversOf(InstanceKey key) =>
+        ReplicasOf(key)
+            .Where(replica => replica.Snapshot.Replication is { Receiver: not ReplicationThreadState.Stopped })
+            .Select(replica => replica.Key);
+
     /// <summary>The known instance that this one replicates from; null for none, for an unknown one, and for a detached replica.</summary>
     public ClusterMember? SourceOf(InstanceKey key) => _graph.SourceOf(key);
 

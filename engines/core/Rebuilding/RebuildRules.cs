@@ -38,13 +38,14 @@ public static class RebuildRules
         {
             yield break;
         }
-        // The followers of a refused replica receive nothing from it.
+        // The followers of a refused replica receive nothing from it, and a demoted one needs a copy of its own.
         if (
             !RefusedReplicas.FindSuspects(topology).Any(suspect => suspect.Key == key)
             && topology
                 .ReplicasOf(key)
                 .FirstOrDefault(replica =>
-                    !member.IsDemoted || replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }
+                    !member.IsDemoted
+                    || replica is { IsLastCheckValid: true, IsDemoted: false, Snapshot.Replication.IsConnected: true }
                 )
                 is { } follower
         )

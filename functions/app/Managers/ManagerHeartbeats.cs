@@ -199,6 +199,9 @@ public sealed class ManagerHeartbeats(
 
     private bool IsLiving(Seen seen) => time.GetElapsedTime(seen.Since) < Silence;
 
+    // The row of this manager's previous process looks alive for a few seconds. Both have used the same clock.
+    private bool IsPredecessor(ManagerRecord manager) => manager.Address == self.Address && manager.At < _started;
+
     private async Task BeatAsync(CancellationToken cancellationToken)
     {
         try
@@ -212,7 +215,7 @@ public sealed class ManagerHeartbeats(
                 return;
             }
             Take(found, began, without);
-            CountWithStore = without is null ? Living.Count : CountWithStore;
+            CountWithStore = without is null ? Living.Count(manager => !IsPredecessor(manager)) : CountWithStore;
             suspicions.BeginChecking(Living.Where(manager => manager.Name != Name), cancellationToken);
             foreach (var gone in found.Where(manager => IsForgotten(manager.Name)))
             {

@@ -12,6 +12,7 @@ using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Store.Caches;
 
 namespace Ham4Db.Functions.Reconciliation;
@@ -28,6 +29,7 @@ public sealed class Reconciler(
     LostAcknowledgments acknowledgments,
     WriteFence fence,
     EngineRegistry engines,
+    FleetStore store,
     AgentTerms terms,
     TermExchange exchange,
     StartThrottle starts,
@@ -101,7 +103,7 @@ public sealed class Reconciler(
         var strays = TermLearner.FindStrays(cluster.State, topology).ToList();
         var hasLearned =
             !isStored || term != cluster.State.Term || agentEpoch > cluster.State.Epoch || strays.Count > 0;
-        if (hasLearned && starts.May("desired", StoreAgain))
+        if (hasLearned && !await DropsMemberAsync(desired, cancellationToken) && starts.May("desired", StoreAgain))
         {
             var change = new SetDesiredState(desired, cluster.State.Epoch)
             {
@@ -125,6 +127,23 @@ public sealed class Reconciler(
                 IsStranded = stray.RestartedWithoutSource,
                 WasProtected = true,
             };
+    }
+
+    // A member that was just taken from the agents' term is in the store before this monitor has loaded it.
+    private async Task<bool> DropsMemberAsync(DesiredState desired, CancellationToken cancellationToken)
+    {
+        var dropped = cluster
+            .State.Desired.Members.Where(entry =>
+                desired.Find(entry.Key) is null && !cluster.Instances.ContainsKey(entry.Key)
+            )
+            .ToList();
+        if (dropped.Count == 0)
+        {
+            return false;
+        }
+
+        var directory = await store.Directory.GetAsync(cancellationToken);
+        return dropped.Exists(entry => directory.Find(entry.Key)?.ClusterId == cluster.Id);
     }
 
     // A stop that got no answer can still arrive. A stopped receiver is then Ham4Db's doing and not an operator's.

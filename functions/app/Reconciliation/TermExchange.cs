@@ -49,6 +49,9 @@ public sealed class TermExchange(
         // Decisions go back only when the store is restored. Otherwise a newer term is another manager's running work.
         var version = TermCopy.VersionOf(cluster.State);
         _isLearned &= version.CompareTo(_seen) >= 0 && cluster.Instances.Count <= _asked;
+
+        // The restore can also remove a recovery that this monitor has never seen, but that the agents were told of.
+        _isLearned &= store.DetachedSince is null && terms.EpochOf(cluster.Id) <= cluster.State.Epoch;
         _seen = version;
         if (_isLearned || !HasAgents)
         {

@@ -199,6 +199,7 @@ internal sealed class Recoveries(
             Primary = primary,
             Process = FailedProcess.Of(view.Topology, primary),
             Replicas = [.. view.Topology.ReplicasOf(primary).Select(r => r.Key)],
+            Receiving = [.. view.Topology.ReceiversOf(primary)],
             IsForced = true,
             Actor = caller.Actor,
             NoticedAt = view.State.Detections.FirstOrDefault(d => d.Instance == primary)?.At,

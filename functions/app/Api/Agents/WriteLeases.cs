@@ -6,8 +6,10 @@ using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.State.Agents;
 using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
@@ -27,6 +29,7 @@ internal sealed class WriteLeases(
 )
 {
     private static readonly LeaseTerms Withheld = new(LeaseVerdict.Withheld, []);
+    private static readonly LeaseTerms Replaced = new(LeaseVerdict.Replaced, []);
 
     /// <summary>The terms under which an agent holds no lease.</summary>
     public static LeaseTerms NotPrimary { get; } = new(LeaseVerdict.NotPrimary, []);
@@ -49,7 +52,7 @@ internal sealed class WriteLeases(
                 ?? await reader.FindInstanceAsync(key, cancellationToken);
             var terms = entry is null
                 ? NotPrimary
-                : await DecideAsync(entry.ClusterId, entry.Key, late, cancellationToken);
+                : await DecideAsync(entry, report.IsSuspended, late, cancellationToken);
 
             // Without the shared store, this manager would not know of another one's failover.
             return store.DetachedSince is null
@@ -71,21 +74,21 @@ internal sealed class WriteLeases(
         !options.SharesStorage() || AsksEveryManager(asker) ? requests.SilenceOf(primary) : null;
 
     private async Task<LeaseTerms> DecideAsync(
-        string clusterId,
-        InstanceKey address,
+        DirectoryEntry entry,
+        bool isSuspended,
         IReadOnlyList<string> late,
         CancellationToken cancellationToken
     )
     {
-        var topology = (
-            await reader.ReadAsync(new ClusterRecord { ClusterId = clusterId }, cancellationToken)
-        ).Topology;
-        if (
-            topology.Members.GetValueOrDefault(topology.CanonicalKey(address))
-            is not { Snapshot.IsReplica: false } primary
-        )
+        var clusterId = entry.ClusterId;
+        var view = await reader.ReadAsync(new ClusterRecord { ClusterId = clusterId }, cancellationToken);
+        var topology = view.Topology;
+        var member = topology.Members.GetValueOrDefault(topology.CanonicalKey(entry.Key));
+        if (member is not { Snapshot.IsReplica: false } primary)
         {
-            return NotPrimary;
+            // An agent that has missed a whole switchover suspends a replica, and would wait for its lease forever.
+            var isStuck = isSuspended && member is not null && HasOtherWriter(view, member);
+            return isStuck ? Replaced : NotPrimary;
         }
 
         // The read model may lag, and no grant may follow the start of a failover.
@@ -95,7 +98,7 @@ internal sealed class WriteLeases(
         var isResuming = await IsResumingAsync(recovery, cancellationToken);
         if (!isResuming && state.Demoted.Any(demoted => demoted.Matches(primary.Snapshot)))
         {
-            return recovery is null ? new(LeaseVerdict.Replaced, []) : Withheld;
+            return recovery is null ? Replaced : Withheld;
         }
 
         // A failover that gave up before the demotion has promoted no server, and its undo needs a running primary.
@@ -114,6 +117,11 @@ internal sealed class WriteLeases(
             HasStandbySite = topology.Members.Values.Any(topology.IsAtStandbySite),
         };
     }
+
+    private static bool HasOtherWriter(ClusterView view, ClusterMember member) =>
+        view.State.ActiveRecovery is null
+        && TrafficRoles.Observed(view.Topology, view.State) is { } writer
+        && writer != member.Key;
 
     // One address can lead to several managers, unless this one knows that it is alone.
     private bool AsksEveryManager(AgentReport report) => report.Managers >= (managers.CountWithStore ?? 2);

@@ -62,6 +62,10 @@ internal static class UnfinishedTransitions
         return isFenced ? Owe(state, recovery.Failed, now) : state;
     }
 
+    /// <summary>The decisions after a recovery that another manager's has displaced, and that may have stopped replicas.</summary>
+    public static ClusterState AfterDisplacement(ClusterState state, IReadOnlyList<RecoveryStepRecord> steps) =>
+        Interrupt(state, FindOpen(steps, StopsReplica, StartsReplica));
+
     /// <summary>The decisions after a recovery whose manager is lost, and whose timeline may be incomplete.</summary>
     public static ClusterState AfterAbandon(ClusterState closed, RecoveryRecord recovery, DateTimeOffset now)
     {
@@ -76,10 +80,9 @@ internal static class UnfinishedTransitions
 
         if (recovery.Plan is not { } plan)
         {
-            // A failover also stops the replicas that were no witnesses, such as the leader of a standby site.
-            var started = request.Replicas.Where(key => closed.Desired.Find(key)?.Seen is { IsStarted: true });
+            // The requests of earlier releases name only the witnesses.
             return recovery.Kind == RecoveryKind.DeadPrimary
-                ? Owe(Interrupt(closed, request.Witnesses.Union(started)), recovery.Failed, now)
+                ? Owe(Interrupt(closed, request.Witnesses.Union(request.Receiving)), recovery.Failed, now)
                 : closed;
         }
 
@@ -141,6 +144,11 @@ internal static class UnfinishedTransitions
         };
     }
 
+    // Only this shows a MariaDB candidate's own commits, because the primary's later GTIDs hide them.
+    private static string FindCaughtUpSet(RecoveryPlan? plan, InstanceKey candidate) =>
+        plan?.Steps.FirstOrDefault(step => step.Kind == PlanStepKind.WaitForApply && step.Target == candidate)?.GtidSet
+        ?? "";
+
     private static ClusterState Strand(
         ClusterState state,
         RecoveryRecord recovery,
@@ -156,6 +164,7 @@ internal static class UnfinishedTransitions
                 RecoveryUid = recovery.Uid,
                 At = now,
                 Successor = recovery.Failed,
+                PromotedAt = FindCaughtUpSet(recovery.Plan, key),
                 IsStranded = true,
                 WasProtected = state.Term is { IsProtected: true },
             });

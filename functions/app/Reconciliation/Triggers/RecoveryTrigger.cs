@@ -167,6 +167,7 @@ public sealed class RecoveryTrigger(
             Primary = finding.Instance,
             Process = FailedProcess.Of(topology, finding.Instance),
             Replicas = [.. topology.ReplicasOf(finding.Instance).Select(r => r.Key)],
+            Receiving = [.. topology.ReceiversOf(finding.Instance)],
             Witnesses =
             [
                 .. topology.LocalReplicasOf(finding.Instance).Where(Witnesses.CannotConnect).Select(r => r.Key),

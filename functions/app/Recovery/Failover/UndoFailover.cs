@@ -284,6 +284,8 @@ public sealed class UndoFailover(
         {
             return [$"{key} could not be made writable again: {whyNot}"];
         }
+        // This starts a fenced openGauss, which its agent would suspend without the lease.
+        await selfFencing.ReturnLeaseAsync(input, cancellationToken);
         try
         {
             await old.ChangeAsync(

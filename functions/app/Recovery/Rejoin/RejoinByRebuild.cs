@@ -51,6 +51,9 @@ public sealed class RejoinByRebuild(
     {
         var (key, setBack) = (old.Key, engines.For(old.Key).SetBack!);
         var isApproved = demotion.ApprovalUid.Length > 0;
+        var hasWaited =
+            demotion.WasProtected || (demotion.WasLossless && await WaitedLastAsync(ticket, old, cancellationToken));
+        var isKept = hasWaited ? await KeepsItsCommitsAsync(ticket, successor, demotion, cancellationToken) : false;
         var order = new SetBackOrder(
             isApproved ? demotion.ApprovalUid : ticket.Uid,
             ticket.Epoch,
@@ -59,11 +62,7 @@ public sealed class RejoinByRebuild(
         {
             IsApproved = isApproved,
             StartedBehind = startedBehind,
-            CommitsWaited =
-                (
-                    demotion.WasProtected
-                    || (demotion.WasLossless && await WaitedLastAsync(ticket, old, cancellationToken))
-                ) && await KeepsItsCommitsAsync(ticket, successor, demotion, cancellationToken),
+            CommitsWaited = isKept == true,
             Server = new(key, old, IsRunning: false),
         };
         var errant = ErrantOf(old, successor, demotion, startedBehind);
@@ -136,6 +135,12 @@ public sealed class RejoinByRebuild(
                     var own = await setBack.ReadOwnAsync(old, successor, order, cancellationToken);
                     if (!IsSafe(own, demotion))
                     {
+                        // Uncounted transactions get no automatic copy later, so a missing answer must not decide.
+                        if (own.Commits is null && demotion.WasProtected && isKept is null)
+                        {
+                            throw new InstanceOperationException($"A standby of {successor.Key} does not respond.");
+                        }
+
                         return Decision(
                             $"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never received them. Inspect them, or export and discard them with 'ham4db rebuild {key}'."
                         ) with
@@ -218,7 +223,8 @@ public sealed class RejoinByRebuild(
     // commits. A standby that has followed it since the failover could not stream from a restored one. In a
     // protected cluster any standby counts, because a restored primary is fenced. One that is as old can follow it
     // sooner, and the former primary's commits then remain only in its exported WAL.
-    private async Task<bool> KeepsItsCommitsAsync(
+    // The result is null if only a standby that does not respond could prove it.
+    private async Task<bool?> KeepsItsCommitsAsync(
         EpochTicket ticket,
         InstanceSnapshot successor,
         DemotedInstance demotion,
@@ -236,15 +242,16 @@ public sealed class RejoinByRebuild(
             dead: demotion.Key,
             cancellationToken
         );
-        return GtidSet.TryParse(successor.GtidKind, demotion.PromotedAt, out var promoted)
+        var standbys = topology.ReplicasOf(successor.Key);
+        var isProven =
+            GtidSet.TryParse(successor.GtidKind, demotion.PromotedAt, out var promoted)
             && promoted is WalSet { IsEmpty: false } wal
-            && topology
-                .ReplicasOf(successor.Key)
-                .Any(standby =>
-                    standby is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }
-                    && (demotion.WasProtected || standby.FindStart() <= demotion.At)
-                    && WalSet.Parse(standby.Snapshot.ExecutedGtidSet).End >= wal.End
-                );
+            && standbys.Any(standby =>
+                standby is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }
+                && (demotion.WasProtected || standby.FindStart() <= demotion.At)
+                && WalSet.Parse(standby.Snapshot.ExecutedGtidSet).End >= wal.End
+            );
+        return isProven || standbys.All(standby => standby.IsLastCheckValid) ? isProven : null;
     }
 
     // A fenced openGauss shows no settings, and its stored snapshot keeps those that it had as a primary.

@@ -47,6 +47,9 @@ public sealed record RecoveryRequest : StoredRecord
     /// <summary>The replicas that confirmed the primary's failure to the monitor; empty for an operator's command.</summary>
     public IReadOnlyList<InstanceKey> Witnesses { get; init; } = [];
 
+    /// <summary>The replicas whose receivers were started, and that a failover therefore stops.</summary>
+    public IReadOnlyList<InstanceKey> Receiving { get; init; } = [];
+
     /// <summary>The successor that was asked for; null to choose the best.</summary>
     public InstanceKey? Designated { get; init; }
 
