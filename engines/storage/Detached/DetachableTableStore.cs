@@ -186,7 +186,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     /// <summary>Whether the shared store is in use, and is on a server.</summary>
     /// <exception cref="StoreUnavailableException">The store cannot be asked.</exception>
     public async Task<bool> IsOnAsync(ServerMark mark, CancellationToken ct) =>
-        _detached is null && _shared is SqlTableStore sql && await sql.IsOnAsync(mark, ct);
+        _detached is null && _shared is IServerStore sql && await sql.IsOnAsync(mark, ct);
 
     /// <summary>Brings the copy up to date, and uses it until <see cref="Return"/> is called.</summary>
     /// <exception cref="StoreUnavailableException">The copy could not be brought up to date.</exception>

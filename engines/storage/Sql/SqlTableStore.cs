@@ -6,7 +6,7 @@ namespace Ham4Db.Storage;
 /// Tables on MySQL, MariaDB or PostgreSQL, which several processes share. Of several servers the one that takes writes is used. Writes of one process that arrive together
 /// are committed together. No call waits for longer than about five seconds.
 /// </summary>
-public sealed class SqlTableStore : ITableStore, IChangeFeed, ITableCatalogue, IAsyncDisposable
+public sealed class SqlTableStore : ITableStore, IChangeFeed, ITableCatalogue, IServerStore, IAsyncDisposable
 {
     private readonly SqlDialect dialect;
     private readonly SqlServers servers;
@@ -116,8 +116,7 @@ public sealed class SqlTableStore : ITableStore, IChangeFeed, ITableCatalogue, I
         );
     }
 
-    /// <summary>Whether the store is on a server.</summary>
-    /// <exception cref="StoreUnavailableException">The store cannot be asked.</exception>
+    /// <inheritdoc/>
     public Task<bool> IsOnAsync(ServerMark mark, CancellationToken ct)
     {
         ObjectDisposedException.ThrowIf(closed, this);

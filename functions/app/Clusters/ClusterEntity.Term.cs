@@ -23,11 +23,7 @@ public sealed partial class ClusterEntity
 
             // The resumed recovery reads its timeline, which was lost together with the decisions.
             var adopted = AdoptionTransitions.Adopt(state, copy, Key.ClusterId, Now);
-            foreach (var step in AdoptionTransitions.PresumeSteps(adopted, Now))
-            {
-                await store.Steps.SaveAsync(step, CancellationToken.None);
-            }
-
+            await PresumeStepsAsync(adopted);
             return adopted;
         });
         if (!isAdopted)
@@ -46,5 +42,13 @@ public sealed partial class ClusterEntity
             CancellationToken.None
         );
         return true;
+    }
+
+    private async Task PresumeStepsAsync(ClusterState state)
+    {
+        foreach (var step in AdoptionTransitions.PresumeSteps(state, Now))
+        {
+            await store.Steps.SaveAsync(step, CancellationToken.None);
+        }
     }
 }

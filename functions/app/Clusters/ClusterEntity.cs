@@ -75,6 +75,12 @@ public sealed partial class ClusterEntity(
             await SaveAbandonedAsync(abandoned);
         }
 
+        // The local copy lacks the steps that the other manager recorded in its own.
+        if (open.Request.TakesOverFrom.Length > 0 && store.DetachedSince is not null)
+        {
+            await PresumeStepsAsync(state);
+        }
+
         var isTaken = open.Request.TakesOverFrom.Length == 0 || state.Work?.Manager == managers.Name;
         if (state.ActiveRecovery is not { } active || active.Uid != open.Uid || !isTaken)
         {
@@ -171,7 +177,7 @@ public sealed partial class ClusterEntity(
             var decides = isOurs || (outcome.IsSuccessful && recovery.Epoch == state.Epoch);
             if (!decides)
             {
-                return state;
+                return UnfinishedTransitions.AfterDisplacement(state, steps);
             }
 
             return closed with

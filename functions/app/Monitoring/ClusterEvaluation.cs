@@ -19,6 +19,7 @@ public sealed class ClusterEvaluation(
     RecoveryTrigger trigger,
     TermExchange terms,
     OrphanedWork orphans,
+    AbandonedChange abandoned,
     UnsettledWork unsettled,
     StalledWork stalls,
     Reconciler reconciler,
@@ -127,7 +128,7 @@ public sealed class ClusterEvaluation(
         }
 
         var record = await writer.DescribeAsync(topology, findings, cancellationToken);
-        if (terms.IsReadDue())
+        if (terms.IsReadDue() || await abandoned.IsFailoverLeftAsync(topology, cancellationToken))
         {
             // Silent agents must not delay the verdict.
             await writer.WriteAsync(record, topology, cancellationToken);

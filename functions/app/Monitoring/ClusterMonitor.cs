@@ -1,3 +1,4 @@
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Reconciliation.Fences;
@@ -94,6 +95,7 @@ public sealed class ClusterMonitor(
         if (
             cluster.State.LastRecovery?.Epoch != state.LastRecovery?.Epoch
             || cluster.State.Demoted.Count != state.Demoted.Count
+            || state.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }
         )
         {
             await evaluation.RunAsync(client, cancellationToken);

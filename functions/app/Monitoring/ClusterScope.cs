@@ -24,7 +24,7 @@ public static class ClusterScope
             .AddScoped<ClusterEvaluation>()
             .AddScoped<RecoveryTrigger>()
             .AddScoped<OrphanedWork>()
-            .AddScoped<AbandonedWriteStop>()
+            .AddScoped<AbandonedChange>()
             .AddScoped<UnsettledWork>()
             .AddScoped<TermExchange>()
             .AddScoped<StalledWork>()

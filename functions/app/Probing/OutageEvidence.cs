@@ -95,7 +95,8 @@ public sealed class OutageEvidence(
             IsProcessDown = outage.IsProcessDown,
             Silence = outage.MeasureSilence(time.GetSteadyNow()),
             IsRestarting = outage.IsRestarting || outage.WasTotal,
-            BeganUnseen = beganUnseen,
+            // Without the store, every manager takes every cluster. The one that had it knows whether this is a restart.
+            BeganUnseen = beganUnseen || (!wasSeen && store.DetachedSince is not null),
             RanUnseen =
                 !IsCoveredByTerm(instance)
                 && (

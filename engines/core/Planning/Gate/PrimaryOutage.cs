@@ -20,7 +20,7 @@ public sealed record PrimaryOutage : StoredRecord
     /// <summary>The server announced a shutdown, or said that it is starting or recovering.</summary>
     public bool IsRestarting { get; init; }
 
-    /// <summary>The outage began before this manager started, so the manager may have missed such an announcement.</summary>
+    /// <summary>The outage began before this manager watched the server, so the manager may have missed such an announcement.</summary>
     public bool BeganUnseen { get; init; }
 
     /// <summary>It may have run long after its last probe, so its settings may have changed since.</summary>

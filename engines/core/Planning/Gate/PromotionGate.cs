@@ -66,7 +66,7 @@ public static class PromotionGate
         var witnesses = Witnesses.OfRole(topology, primary);
 
         // A manager without the store does not know which replicas the others count: any one may have been promoted.
-        var tooMany = policy.IsWithoutStore ? 1 : witnesses.Majority;
+        var tooMany = policy.IsWithoutStore && !HasNoCommittingRival(topology, primary) ? 1 : witnesses.Majority;
         if (policy.RequiresMajority && witnesses.Missing.Count >= tooMany)
         {
             return new(
@@ -94,6 +94,15 @@ public static class PromotionGate
     public static bool NeedsReplicasToCommit(ClusterMember primary, PrimaryOutage outage) =>
         primary.Snapshot.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout
         && AlwaysWaited(primary, outage);
+
+    // In a protected cluster, a single silent server without replicas has acknowledged no commit, even if it was promoted.
+    // The store may be on the primary, and then does not return before the primary's writes do.
+    private static bool HasNoCommittingRival(ClusterTopology topology, ClusterMember primary)
+    {
+        var others = topology.SiteOf(primary).Where(member => member.Key != primary.Key).ToList();
+        var following = topology.LocalReplicasOf(primary.Key).Count(replica => replica.IsLastCheckValid);
+        return primary.HoldsProtectedTerm && others.Count + topology.FindAbsentMembers().Count() - following <= 1;
+    }
 
     // A successor that is restored from an older backup follows its predecessor again, but lacks its own commits.
     private static PlanBlocker? CheckTerm(ClusterMember primary) =>
@@ -223,7 +232,7 @@ public static class PromotionGate
         {
             { IsRestarting: true } => $"{primary.Key} is restarting and has {seconds:0.#} s to return.",
             { IsProcessDown: true } =>
-                $"{primary.Key} was already down when this manager started, and has {seconds:0.#} s to return.",
+                $"{primary.Key} was already down when this manager began to monitor it, and has {seconds:0.#} s to return.",
             _ => $"{primary.Key} is silent and has {seconds:0.#} s to return.",
         };
         var fleet = outage.SilentPrimaries > 1 ? " Several primaries are silent." : "";

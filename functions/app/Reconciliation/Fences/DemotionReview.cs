@@ -40,6 +40,16 @@ public sealed class DemotionReview(
         }
 
         HoldAbsent(topology, state);
+
+        // The undo of a switchover also restores its candidate and the replicas that it has moved.
+        if (
+            state.FindUnsettled()?.Recovery.Kind == RecoveryKind.PlannedTakeover
+            && topology.Primary is { Snapshot.IsReadOnly: true }
+        )
+        {
+            return;
+        }
+
         foreach (var demoted in state.Demoted.Where(d => Judge(topology, state, d) == DemotionVerdict.IsPrimary))
         {
             await ValidateAsync(demoted, client, cancellationToken);

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Recovery;
@@ -12,7 +13,7 @@ public sealed class OrphanedWork(
     StartThrottle starts,
     FleetStore store,
     ManagerHeartbeats managers,
-    AbandonedWriteStop writeStop,
+    AbandonedChange abandoned,
     ILogger<OrphanedWork> logger
 )
 {
@@ -39,7 +40,7 @@ public sealed class OrphanedWork(
         CancellationToken cancellationToken
     )
     {
-        var isAbandoned = await writeStop.IsFoundAsync(topology, cancellationToken);
+        var isAbandoned = await abandoned.IsSwitchoverLeftAsync(topology, cancellationToken);
         if (cluster.State.Work is not { } work || !(isAbandoned || managers.IsGone(work.Manager)))
         {
             return;
@@ -95,6 +96,12 @@ public sealed class OrphanedWork(
             state is not { ActiveRecovery: null, LastRecovery: { IsAbandoned: true, EndedAt: { } end } left }
             || topology.Primary is not { IsDemoted: true } primary
         )
+        {
+            return false;
+        }
+
+        // A switchover has also moved replicas and changed its candidate, which only its own undo reverts.
+        if (state.FindUnsettled()?.Recovery.Kind == RecoveryKind.PlannedTakeover)
         {
             return false;
         }

@@ -116,12 +116,18 @@ public sealed class PromoteCandidate(
     )
     {
         var plan = input.Plan!;
-        await using var candidate = await sessions.OpenAsync(input.Ticket, plan.Candidate!.Value, cancellationToken);
+        var key = plan.Candidate!.Value;
         var begun = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, cancellationToken);
-        var wasBegun = begun.Contains(candidate.Key);
-        var isDone =
-            wasBegun
-            && await PromotionSequence.IsDoneAsync(engines.For(candidate.Key), candidate.Key, cancellationToken);
+        var wasBegun = begun.Contains(key);
+        var isDone = wasBegun && await PromotionSequence.IsDoneAsync(engines.For(key), key, cancellationToken);
+
+        // A ping starts the watch that tells a restart of the new primary from a kill.
+        var watching = engines.For(key).PingAsync(key, FailoverTimeouts.Probe, cancellationToken);
+
+        // The primary lock comes before the candidate's, or two managers could each wait for the other's.
+        await (isDone ? Task.CompletedTask : claim.TakenAsync());
+        await using var candidate = await sessions.OpenAsync(input.Ticket, key, cancellationToken);
+        await watching;
         long? xid = null;
         if (isDone)
         {
@@ -129,12 +135,6 @@ public sealed class PromoteCandidate(
         }
         else
         {
-            // A ping starts the watch that tells a restart of the new primary from a kill.
-            var watching = engines
-                .For(candidate.Key)
-                .PingAsync(candidate.Key, FailoverTimeouts.Probe, cancellationToken);
-            await claim.TakenAsync();
-            await watching;
             await GetReadyAsync(input, candidate, claim, wasBegun, cancellationToken);
             var returned = await CheckOldPrimaryAsync(input, wasBegun, cancellationToken);
             xid = await CheckReplayAsync(input, candidate, returned, cancellationToken);

@@ -12,6 +12,9 @@ namespace Ham4Db.Functions.Recovery.Switchovers;
 /// </summary>
 internal sealed class HostedStore(FleetStore store, RecoveryStepInput input, TimeProvider time) : IDisposable
 {
+    // The other managers can finish only a switchover that their local copies know of. Clients still write meanwhile.
+    private static readonly TimeSpan TimeToCopy = TimeSpan.FromMilliseconds(600);
+
     private bool _isOnOldPrimary;
 
     /// <summary>The manager uses its local copy because of this switchover.</summary>
@@ -28,6 +31,10 @@ internal sealed class HostedStore(FleetStore store, RecoveryStepInput input, Tim
         var members = await store.Members.ListAsync(input.Ticket.ClusterId, cancellationToken);
         var identifier = members.FirstOrDefault(member => member.Key == old.Key)?.Snapshot.ServerId ?? "";
         _isOnOldPrimary = await shared.IsOnAsync(new ServerMark(input.Ticket.LockName, identifier), cancellationToken);
+        if (_isOnOldPrimary)
+        {
+            await Task.Delay(TimeToCopy, time, cancellationToken);
+        }
     }
 
     /// <summary>Changes to the local copy if the write stop would stop the store too.</summary>

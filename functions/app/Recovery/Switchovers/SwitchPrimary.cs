@@ -197,12 +197,12 @@ public sealed class SwitchPrimary(
             cancellationToken
         );
         await oldPrimaries.FenceFormerAsync(switchover.Ticket, switchover.Plan, cancellationToken);
+        await switchover.Store.LocateAsync(old, cancellationToken);
         if (!areWritesStopped)
         {
             await catchUp.RunAsync(switchover, old.Session, cancellationToken);
         }
 
-        await switchover.Store.LocateAsync(old, cancellationToken);
         var timer = await agentUndo.StartAsync(switchover, areWritesStopped, cancellationToken);
         await switchover.Claim.EnsureAsync(cancellationToken);
         InstanceSnapshot final;

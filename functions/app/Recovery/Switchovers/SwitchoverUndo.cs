@@ -156,6 +156,8 @@ public sealed class SwitchoverUndo(
             return $"{foreign.Reason} {old} stays read-only.";
         }
 
+        // If the switchover's manager is gone, only a replica can renew the write lease that the old primary needs.
+        background.Track(ResumeCandidateAsync(input.Ticket, key));
         await ReopenAsync(input, claim);
         return null;
     }
