@@ -74,7 +74,8 @@ internal static class PostgreSqlSnapshot
     {
         if (!server.IsStandby)
         {
-            return new(server.Log[server.BeganWith - 1].Number + 1, server.StartedAt);
+            // The real probe has no mark once the server's clock is behind its start.
+            return server.UptimeSeconds < 0 ? null : new(server.Log[server.BeganWith - 1].Number + 1, server.StartedAt);
         }
 
         var last = server.Log.FindLastIndex(server.Replayed - 1, entry => entry.Row != 0);

@@ -42,6 +42,11 @@ internal sealed class NetworkFaults(Site site)
             ),
             FaultKind.IsolateManager => CutAsync(blow, $"{manager} is isolated", Around(manager)),
             FaultKind.IsolateRouter => CutAsync(blow, "haproxy is isolated", Around(site.Router!.Host)),
+            FaultKind.IsolateFromRouter => CutAsync(
+                blow,
+                $"{server} is cut off from haproxy",
+                new([server], [site.Router!.Host])
+            ),
             FaultKind.UnreliableServerNetwork => DisturbAsync(blow, server),
             FaultKind.UnreliableManagerNetwork => DisturbAsync(blow, manager),
             _ => throw new NotSimulatedException($"The fault {blow.Kind}"),

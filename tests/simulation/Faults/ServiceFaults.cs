@@ -17,6 +17,11 @@ internal sealed class ServiceFaults(Site site, Backups backups)
             FaultKind.KillAgent => KillAsync(blow, agent),
             FaultKind.StopStore => KillAsync(blow, site.Store!),
             FaultKind.RestartRouter => KillAsync(blow, site.Router!),
+            FaultKind.RouterLacksMember => blow.DuringAsync(
+                $"haproxy does not list {blow.Server}",
+                () => site.Router!.Unlisted.Add(blow.Server),
+                () => site.Router!.Unlisted.Remove(blow.Server)
+            ),
             FaultKind.RestartManager => KeepDownAsync(blow, $"an operator stops {manager}", manager, manager.Stop),
             FaultKind.RestartAgent => KeepDownAsync(blow, $"an operator stops {agent}", agent, agent.Stop),
             FaultKind.PauseManager => HangAsync(blow, manager),

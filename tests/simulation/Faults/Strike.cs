@@ -19,7 +19,10 @@ internal sealed record Strike(FaultKind Kind, Server Server, TimeSpan BeganAt)
                 or FaultKind.CopyAgentFile
                 or FaultKind.CloseAgentPorts;
 
-    public bool HitsRouter => Kind is FaultKind.RestartRouter or FaultKind.IsolateRouter;
+    public bool HitsRouter => Kind is FaultKind.RestartRouter or FaultKind.IsolateRouter || IsRouterGap;
+
+    /// <summary>The router works, but cannot send writes to this server.</summary>
+    public bool IsRouterGap => Kind is FaultKind.IsolateFromRouter or FaultKind.RouterLacksMember;
 
     public bool HitsManagerOrStore =>
         Kind

@@ -21,6 +21,7 @@ internal sealed class Judge : IDisposable
     private readonly VerdictRule _verdicts;
     private readonly ConvergenceRule _convergence;
     private readonly PlacementRule _placement;
+    private readonly RouteRule _routes;
 
     public Judge(Site site)
     {
@@ -32,6 +33,7 @@ internal sealed class Judge : IDisposable
         _verdicts = new VerdictRule(Truth);
         _convergence = new ConvergenceRule(Truth, _losses);
         _placement = new PlacementRule(Truth);
+        _routes = new RouteRule(Truth);
         site.Application.Acknowledged += OnAcknowledged;
         AppDomain.CurrentDomain.FirstChanceException += OnThrown;
         site.World.Scheduler.AfterStep = OnStep;
@@ -145,6 +147,7 @@ internal sealed class Judge : IDisposable
             Truth.World.HasChanged = false;
             _patience.OnChange();
             _losses.OnChange();
+            _routes.OnChange();
             Truth.Site.Application.OnChange();
         }
     }

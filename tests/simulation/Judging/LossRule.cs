@@ -67,7 +67,7 @@ internal sealed class LossRule(Truth truth)
         {
             truth.Report(
                 ViolationKind.FalseLoss,
-                "A recovery reports lost data, although no acknowledged row is missing."
+                $"A recovery reports lost data, although no acknowledged row is missing. {string.Join(' ', said.Recoveries.Select(one => one.LossText))}"
             );
         }
     }

@@ -53,13 +53,19 @@ internal sealed record Verdict(
 /// <param name="Loss">none, possible or known; empty without a plan.</param>
 internal sealed record RecoveryReport(string Kind, string Result, string Successor, string Loss)
 {
+    /// <summary>The plan's words about the loss.</summary>
+    public string LossText { get; private init; } = "";
+
     public static RecoveryReport Of(JsonElement recovery) =>
         new(
             recovery.Text("kind"),
             recovery.Text("result"),
             recovery.Text("successor", "host"),
             recovery.Text("plan", "loss", "verdict")
-        );
+        )
+        {
+            LossText = recovery.Text("plan", "loss", "description"),
+        };
 }
 
 /// <summary>What the managers say at the end of a round.</summary>

@@ -46,7 +46,7 @@ internal sealed class VerdictRule(Truth truth)
 
         foreach (
             var recovery in said.Recoveries.Where(one =>
-                one is { Kind: "deadPrimary" or "takeover", Result: "succeeded" }
+                one is { Kind: "deadPrimary" or "plannedTakeover", Result: "succeeded" }
             )
         )
         {
@@ -62,7 +62,8 @@ internal sealed class VerdictRule(Truth truth)
     {
         var successor = truth.World.Find(recovery.Successor);
         var hasCommitted = truth.Acknowledgments.Exists(commit => commit.Server == successor);
-        if (successor is not null && !hasCommitted && truth.Strikes.Count(strike => strike.HitsCluster) <= 1)
+        var causes = recovery.Kind == "deadPrimary" ? 1 : 0;
+        if (successor is not null && !hasCommitted && truth.Strikes.Count(strike => strike.HitsCluster) <= causes)
         {
             truth.Report(
                 ViolationKind.FalseSuccess,

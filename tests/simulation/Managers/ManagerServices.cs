@@ -72,10 +72,17 @@ internal sealed class ManagerServices(Site site, Manager manager, SimProcess pro
         return SharedStorage.Open(() => Connect(shared), local, name, logger, process.Clock);
     }
 
-    private RemoteStore Connect(StoreServer shared) =>
-        shared.Listening is not null && World.Network.Connects(manager.Host, shared.Host)
+    private SimStore Connect(StoreServer shared)
+    {
+        if (site.Setup.HostsStore)
+        {
+            return new ClusterStore(World, shared.Tables, process);
+        }
+
+        return shared.Listening is not null && World.Network.Connects(manager.Host, shared.Host)
             ? new RemoteStore(World, shared, process)
             : throw new StoreUnavailableException("The store cannot be reached.");
+    }
 
     private AgentClientOptions ConnectToAgents(IServiceProvider services) =>
         new()

@@ -5,13 +5,16 @@ using Ham4Db.Simulator.Servers;
 
 namespace Ham4Db.Simulator.Managers;
 
-/// <summary>An HAProxy whose writer backend lists every server. After a restart, all of them are disabled.</summary>
+/// <summary>An HAProxy with the recipe of the manual. After a restart, all of its servers are disabled.</summary>
 internal sealed class SimRouter(World world) : Daemon(world, world.AddHost("haproxy"), "haproxy")
 {
     public Server? Writer { get; private set; }
 
     /// <summary>The writer is draining, so new connections wait.</summary>
     public bool IsHeld { get; private set; }
+
+    /// <summary>The members that its backend lacks. A manager adds one that has become the primary.</summary>
+    public HashSet<Server> Unlisted { get; } = [];
 
     public void Set(Server? writer, bool isHeld)
     {
@@ -44,11 +47,26 @@ internal sealed class SimRouterList(Ham4DbOptions options, World world, SimRoute
 
     private sealed class Session(World world, SimRouter router, SimProcess process) : IRouterSession
     {
+        private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
+
         public Server? Writer { get; set; }
 
         public bool WritesTo(InstanceKey server) => Writer?.Host.Address == server.Host;
 
-        public bool Lacks(InstanceKey server) => false;
+        public bool Lacks(InstanceKey server) => router.Unlisted.Contains(world.Find(server.Host)!);
+
+        public async Task<bool?> ConnectsToAsync(InstanceKey server, CancellationToken cancellationToken)
+        {
+            var member = world.Find(server.Host)!;
+            var isCutOff = false;
+            await RunAsync(() => isCutOff = !world.Network.Connects(router.Host, member.Host), cancellationToken);
+            if (isCutOff)
+            {
+                await Task.Delay(ConnectTimeout, process.Clock, cancellationToken);
+            }
+
+            return Lacks(server) ? null : !isCutOff && member.Phase != ServerPhase.Down;
+        }
 
         public string? FindFault(InstanceKey server) => null;
 
@@ -58,8 +76,17 @@ internal sealed class SimRouterList(Ham4DbOptions options, World world, SimRoute
         public Task HoldAsync(CancellationToken cancellationToken) =>
             RunAsync(() => router.Set(router.Writer, isHeld: true), cancellationToken);
 
-        public Task PointAsync(RouteTarget target, CancellationToken cancellationToken) =>
-            RunAsync(() => router.Set(world.Find(target.Primary.Host), isHeld: false), cancellationToken);
+        public Task PointAsync(RouteTarget target, CancellationToken cancellationToken)
+        {
+            var primary = world.Find(target.Primary.Host)!;
+            return RunAsync(Point, cancellationToken);
+
+            void Point()
+            {
+                router.Unlisted.Remove(primary);
+                router.Set(primary, isHeld: false);
+            }
+        }
 
         public Task ReleaseAsync(CancellationToken cancellationToken) =>
             RunAsync(() => router.Set(router.Writer, isHeld: false), cancellationToken);

@@ -27,6 +27,7 @@ internal enum FaultKind
     IsolateManager,
     UnreliableManagerNetwork,
     IsolateRouter,
+    IsolateFromRouter,
 
     // Ham4Db's own parts.
     KillAgent,
@@ -45,6 +46,7 @@ internal enum FaultKind
     RestoreStore,
     LoseStore,
     RestartRouter,
+    RouterLacksMember,
 
     // Operators.
     Switchover,

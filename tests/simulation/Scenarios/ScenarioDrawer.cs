@@ -6,15 +6,60 @@ internal sealed class ScenarioDrawer(Dice dice)
     /// <summary>The seeds from this one on draw protected clusters with zones or a standby site.</summary>
     public const int FirstPlacedSeed = 100_000_000;
 
+    /// <summary>The seeds from this one on draw the recommended layout, with the store on the cluster.</summary>
+    public const int FirstRecommendedSeed = 200_000_000;
+
+    // The managers read a router each second.
+    private const int RouterGapLead = 2000;
+
     public static Scenario Draw(int seed)
     {
-        var dice = new Dice(seed);
-        if (seed >= FirstPlacedSeed)
+        var drawer = new ScenarioDrawer(new Dice(seed));
+        var scenario = seed switch
         {
-            return new ScenarioDrawer(dice).DrawPlaced(seed);
+            >= FirstRecommendedSeed => drawer.DrawRecommended(seed),
+            >= FirstPlacedSeed => drawer.DrawPlaced(seed),
+            _ => drawer.DrawFaults(seed, drawer.DrawSetup()),
+        };
+        return drawer.AddRouterGap(scenario);
+    }
+
+    // Such a gap matters only if it lasts, and is there before the primary changes.
+    private Scenario AddRouterGap(Scenario scenario)
+    {
+        if (!scenario.Setup.HasRouter || !dice.Chance(30))
+        {
+            return scenario;
         }
 
-        var setup = new ScenarioDrawer(dice).DrawSetup();
+        var kind = dice.OneOf(FaultKind.IsolateFromRouter, FaultKind.RouterLacksMember);
+        var gap = new Fault(kind, FaultTarget.Replica, FaultTrigger.Milliseconds, After: 0, LastsMilliseconds: 15_000)
+        {
+            Variant = dice.Below(60),
+        };
+        var first = scenario.Faults[0];
+        var later = first with { After = first.After + RouterGapLead };
+        return scenario with { Faults = [gap, later, .. scenario.Faults.Skip(1)] };
+    }
+
+    private Scenario DrawRecommended(int seed)
+    {
+        var setup = DrawProtected(dice.OneOf(SimEngine.MySql, SimEngine.MariaDb, SimEngine.PostgreSql)) with
+        {
+            Managers = 3,
+            HostsStore = true,
+            HasRouter = true,
+        };
+        Scenario scenario;
+        do
+        {
+            scenario = DrawFaults(seed, setup);
+        } while (!scenario.Faults.All(fault => setup.Allows(fault.Kind)));
+        return scenario;
+    }
+
+    private Scenario DrawFaults(int seed, Setup setup)
+    {
         var storms = new StormDrawer(dice, setup);
         if (!dice.Chance(30))
         {

@@ -27,6 +27,9 @@ internal sealed record Setup(SimEngine Engine)
     /// <summary>Several managers share a store on a host of its own.</summary>
     public int Managers { get; init; } = 1;
 
+    /// <summary>The shared store is on the cluster itself instead, as in the recommended layout.</summary>
+    public bool HostsStore { get; init; }
+
     public bool HasAgents { get; init; } = true;
 
     public bool HasRouter { get; init; }
@@ -110,6 +113,12 @@ internal sealed record Setup(SimEngine Engine)
     public bool Allows(FaultKind kind) =>
         kind switch
         {
+            // Such a store fails only with the cluster, and its tables are not part of a server's backup.
+            FaultKind.StopStore
+            or FaultKind.StallStore
+            or FaultKind.RestoreStore
+            or FaultKind.LoseStore
+            or FaultKind.RestoreServer when HostsStore => false,
             FaultKind.KillAgent or FaultKind.RestartAgent or FaultKind.HangAgent or FaultKind.AgentDiskFull =>
                 HasAgents,
             FaultKind.Rebuild or FaultKind.RollingRestart => HasAgents,
@@ -120,6 +129,7 @@ internal sealed record Setup(SimEngine Engine)
             // With these ports closed, a primary cannot tell the loss of its only manager from a partition.
             FaultKind.CloseAgentPorts => HasAgents && Managers > 1,
             FaultKind.RestartRouter or FaultKind.IsolateRouter => HasRouter,
+            FaultKind.IsolateFromRouter or FaultKind.RouterLacksMember => HasRouter,
             FaultKind.StopStore => Managers > 1,
             FaultKind.DetachReplica or FaultKind.StopReplica => Engine != SimEngine.OpenGauss,
 
@@ -143,6 +153,7 @@ internal sealed record Setup(SimEngine Engine)
         [
             $"{SourceOf.Count} {Engine} servers{(SourceOf.Any(source => source > 0) ? " with a chain" : "")}",
             Managers == 1 ? "1 manager" : $"{Managers} managers",
+            HostsStore ? "the store on the cluster" : "",
             HasAgents ? "agents" : "no agents",
             HasRouter ? "HAProxy" : "",
             Zones.Count > 0 ? $"zones {string.Concat(Zones)}" : "",

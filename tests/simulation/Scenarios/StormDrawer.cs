@@ -42,6 +42,8 @@ internal sealed class StormDrawer(Dice dice, Setup setup)
         [FaultKind.ManagerDiskFull] = 2,
         [FaultKind.PauseManager] = 2,
         [FaultKind.IsolateWithManager] = 2,
+        [FaultKind.IsolateFromRouter] = 0,
+        [FaultKind.RouterLacksMember] = 0,
     };
 
     private readonly (int Weight, FaultKind Kind)[] _kinds =

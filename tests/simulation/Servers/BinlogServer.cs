@@ -75,7 +75,8 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
 
     public long LagSeconds => _relay.TryPeek(out var oldest) ? (long)(Now - oldest.ReceivedAt).TotalSeconds : 0;
 
-    public override IEnumerable<long> StoredRows => AppliedRows.Concat(Relay.Select(entry => entry.Row));
+    public override IEnumerable<long> StoredRows =>
+        AppliedRows.Concat(Relay.Select(entry => entry.Row).Where(row => row != 0));
 
     public override Server? WantedSource => IsReceiving && SourceHost is not null ? World.Find(SourceHost) : null;
 

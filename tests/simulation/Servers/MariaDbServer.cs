@@ -34,10 +34,9 @@ internal sealed class MariaDbServer(World world, Host host, Setup setup) : Binlo
 
     public override int DisconnectClients()
     {
-        var count = Waiting.Count + _queued.Count;
-        Waiting.Clear();
+        var queued = _queued.Count;
         _queued.Clear();
-        return count;
+        return queued + base.DisconnectClients();
     }
 
     public override void Settle()

@@ -29,6 +29,9 @@ internal abstract class Server : IListener
     /// <summary>An orderly shutdown has begun, and the server tells its clients so.</summary>
     public event Action? ShuttingDown;
 
+    /// <summary>The clients were ended, and their commits get no response.</summary>
+    public event Action? ClientsDisconnected;
+
     public World World { get; }
 
     public Host Host { get; }
@@ -86,6 +89,9 @@ internal abstract class Server : IListener
 
     /// <summary>Whether an application's INSERT would be executed. Its commit may still wait.</summary>
     public abstract bool AcceptsWrites { get; }
+
+    /// <summary>The same for a client that does not ask for a read-write transaction.</summary>
+    public virtual bool IsWritable => AcceptsWrites;
 
     /// <summary>Every row on its disk, also those that it has not applied.</summary>
     public virtual IEnumerable<long> StoredRows => AppliedRows;
@@ -156,6 +162,7 @@ internal abstract class Server : IListener
     {
         var count = Waiting.Count;
         Waiting.Clear();
+        ClientsDisconnected?.Invoke();
         return count;
     }
 

@@ -36,6 +36,8 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
     public override bool AcceptsWrites =>
         Phase == ServerPhase.Running && !IsStandby && (!IsDefaultReadOnly || Setup.ClientsAskForWrites);
 
+    public override bool IsWritable => AcceptsWrites && !IsDefaultReadOnly;
+
     public override IEnumerable<long> StoredRows => base.AppliedRows;
 
     public override IEnumerable<long> AppliedRows =>
