@@ -1,3 +1,4 @@
+using System.Net;
 using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Routing.HAProxy;
@@ -68,15 +69,19 @@ internal sealed class HAProxySession(
     public ConnectCounts? CountConnects(InstanceKey server) =>
         writers.Find(writer => writer.Member == server) is { } found ? counts.GetValueOrDefault(found.Name) : null;
 
-    // The recipe's Lua script adds this command. Without it, HAProxy answers with its help text.
+    // The recipe's Lua script adds this command. Without it, HAProxy answers with its help text. It takes an address,
+    // because HAProxy can no longer delete a server that Lua has looked up.
     public async Task<bool?> ConnectsToAsync(InstanceKey server, CancellationToken cancellationToken)
     {
-        if (writers.Find(writer => writer.Member == server) is not { } listed)
+        if (
+            writers.Find(writer => writer.Member == server) is not { } listed
+            || !IPAddress.TryParse(listed.Address, out var address)
+        )
         {
             return null;
         }
 
-        var command = $"ham4db connect {listed.Backend} {listed.Name}";
+        var command = $"ham4db connect {address} {listed.Port}";
         return await HAProxySocket.SendAsync(admin, [command], cancellationToken) switch
         {
             ["connected"] => true,

@@ -19,9 +19,9 @@ internal static partial class HAProxyConfiguration
           while txn.f:nbsrv(backend) == 0 do core.msleep(50) end
         end, 1)
 
-        core.register_cli({ "ham4db", "connect" }, "ham4db connect <backend> <server>", function(cli, _, _, backend, server)
+        core.register_cli({ "ham4db", "connect" }, "ham4db connect <address> <port>", function(cli, _, _, address, port)
           local socket = core.tcp()
-          local connected = socket:connect(core.backends[backend].servers[server]:get_addr())
+          local connected = socket:connect(address, tonumber(port))
           socket:close()
           cli:send(connected and "connected\n" or "failed\n")
         end)
