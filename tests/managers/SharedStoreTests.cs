@@ -189,6 +189,7 @@ public sealed class SharedStoreTests
 
         // Heartbeats alone would give the manager 30 s.
         Assert.InRange((RunClock.Now - stoppedAt).TotalSeconds, 0, 28);
+        await house.UntilWholeAsync();
         manager.Signal("CONT");
         await Task.WhenAny(requesting);
         await writer.StopAsync();
