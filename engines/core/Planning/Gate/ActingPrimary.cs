@@ -59,7 +59,10 @@ public static class ActingPrimary
             return DemotionVerdict.Stands;
         }
 
-        var areRivalsRuledOut = rivals.TrueForAll(m => m.IsLastCheckValid || m.RefusesConnections);
+        // A replica that is restored from a backup moves back too, so a read-only server must wait for its successor.
+        var areRivalsRuledOut = rivals.TrueForAll(m =>
+            m.IsLastCheckValid || (m.RefusesConnections && !demoted.Snapshot.IsReadOnly)
+        );
         return isFollowedByHalf && areRivalsRuledOut ? DemotionVerdict.IsPrimary : DemotionVerdict.InDoubt;
     }
 

@@ -64,15 +64,22 @@ public static class PromotionGate
     public static PlanBlocker? CheckLivingPrimary(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
     {
         var witnesses = Witnesses.OfRole(topology, primary);
+        var (missing, tooMany) = policy.IsWithoutStore switch
+        {
+            false => (witnesses.Missing, witnesses.Majority),
 
-        // A manager without the store does not know which replicas the others count: any one may have been promoted.
-        var tooMany = policy.IsWithoutStore && !HasNoCommittingRival(topology, primary) ? 1 : witnesses.Majority;
-        if (policy.RequiresMajority && witnesses.Missing.Count >= tooMany)
+            // One server cannot commit alone, even if it was promoted. The store may need this primary to return.
+            true when primary.HoldsProtectedTerm => (FindNonFollowers(topology, primary), 2),
+
+            // A manager without the store does not know which replicas the others count: any one may have been promoted.
+            true => (witnesses.Missing, 1),
+        };
+        if (policy.RequiresMajority && missing.Count >= tooMany)
         {
             return new(
                 BlockerCode.NoQuorum,
                 $"Too many replicas of {primary.Key} cannot be reached and may have another primary. "
-                    + $"Missing witnesses: {string.Join(", ", witnesses.Missing)}. {Override(primary)}"
+                    + $"Missing witnesses: {string.Join(", ", missing)}. {Override(primary)}"
             );
         }
 
@@ -95,14 +102,16 @@ public static class PromotionGate
         primary.Snapshot.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout
         && AlwaysWaited(primary, outage);
 
-    // In a protected cluster, a single silent server without replicas has acknowledged no commit, even if it was promoted.
-    // The store may be on the primary, and then does not return before the primary's writes do.
-    private static bool HasNoCommittingRival(ClusterTopology topology, ClusterMember primary)
-    {
-        var others = topology.SiteOf(primary).Where(member => member.Key != primary.Key).ToList();
-        var following = topology.LocalReplicasOf(primary.Key).Count(replica => replica.IsLastCheckValid);
-        return primary.HoldsProtectedTerm && others.Count + topology.FindAbsentMembers().Count() - following <= 1;
-    }
+    // Members that respond count too, because they may have moved to a successor that this manager does not know of.
+    private static IReadOnlyList<InstanceKey> FindNonFollowers(ClusterTopology topology, ClusterMember primary) =>
+        [
+            .. topology
+                .SiteOf(primary)
+                .Where(member => member.Key != primary.Key && !member.HasDeparted)
+                .Where(member => !member.IsLastCheckValid || !topology.IsDescendantOf(member.Key, primary.Key))
+                .Select(member => member.Key),
+            .. topology.FindAbsentMembers(),
+        ];
 
     // A successor that is restored from an older backup follows its predecessor again, but lacks its own commits.
     private static PlanBlocker? CheckTerm(ClusterMember primary) =>

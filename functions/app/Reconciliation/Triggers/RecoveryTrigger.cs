@@ -93,7 +93,8 @@ public sealed class RecoveryTrigger(
     // that would take the epoch from the work that causes it; a primary that dies during an operation still counts.
     internal static bool IsOwnDoing(Finding finding, ClusterTopology topology, ClusterState state)
     {
-        if (state.ActiveRecovery?.Plan is { Switchover.ShutsDown: true } plan && plan.OldPrimary == finding.Instance)
+        var change = state.ActiveRecovery ?? state.FindUnsettled()?.Recovery;
+        if (change?.Plan is { Switchover.ShutsDown: true } plan && plan.OldPrimary == finding.Instance)
         {
             return true;
         }
