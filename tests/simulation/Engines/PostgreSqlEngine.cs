@@ -11,6 +11,7 @@ internal sealed class PostgreSqlEngine : SqlEngine<PostgreSqlServer>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
     private readonly PostgreSqlSetBack? _setBack;
+    private readonly HashSet<(int Server, DateTimeOffset StartedAt)> _startsAheadOfClock = [];
 
     public PostgreSqlEngine(World world, SimProcess process, PostgreSqlSetBack? setBack)
         : base(world, process)
@@ -34,7 +35,23 @@ internal sealed class PostgreSqlEngine : SqlEngine<PostgreSqlServer>
             _setBack?.UnfencePrimaryAsync(key, cancellationToken) ?? Task.CompletedTask
         );
 
-    public override InstanceSnapshot Snapshot(PostgreSqlServer server) => PostgreSqlSnapshot.Of(server);
+    public override InstanceSnapshot Snapshot(PostgreSqlServer server)
+    {
+        var snapshot = PostgreSqlSnapshot.Of(server);
+        if (server.IsStandby)
+        {
+            return snapshot;
+        }
+
+        // Once the real probe has seen a primary's clock behind its start, it gives no mark until the next start.
+        var start = (server.Number, server.StartedAt);
+        if (server.UptimeSeconds < 0)
+        {
+            _startsAheadOfClock.Add(start);
+        }
+
+        return _startsAheadOfClock.Contains(start) ? snapshot with { XidMark = null } : snapshot;
+    }
 
     protected override LivenessOutcome Ping(PostgreSqlServer server)
     {

@@ -74,8 +74,7 @@ internal static class PostgreSqlSnapshot
     {
         if (!server.IsStandby)
         {
-            // The real probe has no mark once the server's clock is behind its start.
-            return server.UptimeSeconds < 0 ? null : new(server.Log[server.BeganWith - 1].Number + 1, server.StartedAt);
+            return new(server.Log[server.BeganWith - 1].Number + 1, server.StartedAt);
         }
 
         var last = server.Log.FindLastIndex(server.Replayed - 1, entry => entry.Row != 0);
