@@ -138,7 +138,9 @@ public sealed class RejoinByRebuild(
                         // Uncounted transactions get no automatic copy later, so a missing answer must not decide.
                         if (own.Commits is null && demotion.WasProtected && isKept is null)
                         {
-                            throw new InstanceOperationException($"A standby of {successor.Key} does not respond.");
+                            throw new InstanceOperationException(
+                                $"A standby of {successor.Key} does not respond, or is still catching up."
+                            );
                         }
 
                         return Decision(
@@ -223,7 +225,7 @@ public sealed class RejoinByRebuild(
     // commits. A standby that has followed it since the failover could not stream from a restored one. In a
     // protected cluster any standby counts, because a restored primary is fenced. One that is as old can follow it
     // sooner, and the former primary's commits then remain only in its exported WAL.
-    // The result is null if only a standby that does not respond could prove it.
+    // The result is null if only a standby that does not respond, or that is still replaying, could prove it.
     private async Task<bool?> KeepsItsCommitsAsync(
         EpochTicket ticket,
         InstanceSnapshot successor,
@@ -243,15 +245,26 @@ public sealed class RejoinByRebuild(
             cancellationToken
         );
         var standbys = topology.ReplicasOf(successor.Key);
-        var isProven =
+        var promotedAt =
             GtidSet.TryParse(successor.GtidKind, demotion.PromotedAt, out var promoted)
             && promoted is WalSet { IsEmpty: false } wal
-            && standbys.Any(standby =>
+                ? wal.End
+                : ulong.MaxValue;
+        var witnesses = standbys
+            .Where(standby =>
                 standby is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }
                 && (demotion.WasProtected || standby.FindStart() <= demotion.At)
-                && WalSet.Parse(standby.Snapshot.ExecutedGtidSet).End >= wal.End
-            );
-        return isProven || standbys.All(standby => standby.IsLastCheckValid) ? isProven : null;
+            )
+            .ToList();
+        if (witnesses.Exists(standby => HasReachedPromotion(standby.Snapshot)))
+        {
+            return true;
+        }
+
+        var isReplaying = witnesses.Count > 0 && HasReachedPromotion(successor);
+        return isReplaying || standbys.Any(standby => !standby.IsLastCheckValid) ? null : false;
+
+        bool HasReachedPromotion(InstanceSnapshot server) => WalSet.Parse(server.ExecutedGtidSet).End >= promotedAt;
     }
 
     // A fenced openGauss shows no settings, and its stored snapshot keeps those that it had as a primary.
