@@ -121,8 +121,14 @@ public sealed class ChannelTests
                 );
             }
         });
-        await fleet.WaitForDesiredAsync("both have the options", desired =>
-            desired.Members.Count(member => member.Options?.ApplierUser == "applier") == 2
+
+        // A probe reads the options only once a minute.
+        await fleet.WaitForAsync(
+            "both replicas have the options in the desired state",
+            async () =>
+                (await fleet.StateAsync()).Desired.Members.Count(member => member.Options?.ApplierUser == "applier")
+                == 2,
+            TimeSpan.FromSeconds(90)
         );
 
         var outcome = await fleet.SwitchOverAsync(designated: 1);

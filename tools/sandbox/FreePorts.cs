@@ -12,36 +12,49 @@ public static class FreePorts
     private const int First = 20_000;
     private const int End = 32_000;
 
-    private const int Remembered = 2_000;
+    private const int Remembered = 500;
 
-    // A caller may choose several ports before it listens on any.
-    private static readonly Queue<int> Recent = [];
+    // A caller may listen long after it has chosen a port, and other processes choose ports meanwhile.
+    private static readonly Queue<Socket> Claims = [];
 
     /// <summary>One that nobody listens on now.</summary>
     /// <param name="inARow">How many are free from it on.</param>
     public static int Choose(int inARow = 1)
     {
-        lock (Recent)
+        lock (Claims)
         {
             while (true)
             {
                 var ports = Enumerable.Range(Random.Shared.Next(First, End), inARow).ToList();
-                if (ports.TrueForAll(port => !Recent.Contains(port) && IsFree(port)))
+                if (ports.TrueForAll(port => IsFree(port) && TryClaim(port)))
                 {
-                    ports.ForEach(Remember);
                     return ports[0];
                 }
             }
         }
     }
 
-    private static void Remember(int port)
+    // The name of an abstract socket is unique among all processes, and is released when its process ends.
+    private static bool TryClaim(int port)
     {
-        Recent.Enqueue(port);
-        if (Recent.Count > Remembered)
+        var claim = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
         {
-            Recent.Dequeue();
+            claim.Bind(new UnixDomainSocketEndPoint($"\0ham4db-port-{port}"));
         }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        {
+            claim.Dispose();
+            return false;
+        }
+
+        Claims.Enqueue(claim);
+        if (Claims.Count > Remembered)
+        {
+            Claims.Dequeue().Dispose();
+        }
+
+        return true;
     }
 
     private static bool IsFree(int port)
