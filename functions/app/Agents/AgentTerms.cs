@@ -19,6 +19,9 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
     private const ulong HighestEpoch = 1UL << 52;
     private const int LongestCopy = 4 << 20;
 
+    /// <summary>How long a decision waits for the agents' copies.</summary>
+    public static readonly TimeSpan ReadTimeout = TimeSpan.FromMilliseconds(500);
+
     private readonly ConcurrentDictionary<string, long> _epochs = new(StringComparer.Ordinal);
 
     /// <summary>The newest epoch of a term that an agent of the cluster was seen to keep. It makes no call.</summary>
@@ -72,6 +75,30 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
             .Zip(answers)
             .Where(pair => pair.Second is not null)
             .ToDictionary(pair => pair.First, pair => Unpack(pair.Second!));
+    }
+
+    /// <summary>Reads the latest copy without waiting for a minority of the agents; null if they show none.</summary>
+    public async Task<ClusterState?> ReadLatestAsync(
+        string clusterId,
+        ClusterState state,
+        IReadOnlyCollection<InstanceKey> members,
+        TimeSpan timeout
+    )
+    {
+        Dictionary<InstanceKey, ClusterState?> answers = [];
+        var asking = members.Select(async key => (key, await CallAsync(clusterId, key, new KeptTerm(), timeout)));
+        await foreach (var answered in Task.WhenEach(asking))
+        {
+            if (await answered is (var key, { } kept))
+            {
+                answers[key] = Unpack(kept);
+            }
+            if (TermCopy.FindNewest(answers) is not null)
+            {
+                break;
+            }
+        }
+        return TermCopy.FindLatest(answers, state);
     }
 
     // A plan repeats itself for every replica, and an agent takes only short messages.

@@ -15,7 +15,7 @@ public sealed partial class ClusterEntity
         var isAdopted = false;
         var decided = await DecideAsync(async state =>
         {
-            isAdopted = TermCopy.IsNewer(copy, state);
+            isAdopted = TermCopy.IsNewer(copy, state) || TermCopy.HasUnknownChange(copy, state);
             if (!isAdopted)
             {
                 return state;

@@ -139,20 +139,36 @@ public static class SharedStorage
             Epoch = merged.ActiveRecovery?.Epoch ?? merged.ActiveOperation?.Epoch ?? merged.Epoch,
         };
 
-    // The write that opens a recovery can time out, and reach the store after this manager has ended it in its copy.
-    private static ClusterState DropLateOpening(ClusterState merged, MergedRow row, string manager)
+    /// <summary>
+    /// A write can time out and still reach the store, and so can a merge. The store then shows work as running that its
+    /// manager has since ended in its copy.
+    /// </summary>
+    private static ClusterState DropEndedWork(ClusterState merged, MergedRow row, string manager)
     {
         var ours = Read(row.Ours);
-        var isLate =
-            merged.ActiveRecovery is { Plan: null, Uid: var uid }
+        if (
+            merged.ActiveOperation is { } operation
+            && operation.Uid == ours.LastOperation?.Uid
             && merged.Work?.Manager == manager
-            && uid != ours.ActiveRecovery?.Uid;
-        return isLate ? merged with { ActiveRecovery = ours.ActiveRecovery, Work = ours.Work } : merged;
+        )
+        {
+            merged = merged with { ActiveOperation = ours.ActiveOperation, Work = ours.Work };
+        }
+        if (merged.ActiveRecovery is not { } active || active.Uid == ours.ActiveRecovery?.Uid)
+        {
+            return merged;
+        }
+        var isEnded =
+            ours.LastRecovery is { IsAbandoned: false } last && last.Uid == active.Uid && last.Epoch >= active.Epoch;
+        var isOwn =
+            merged.Work?.Manager == manager
+            && (active.Plan is null || ours.RecentRecoveries.Any(recent => recent.Uid == active.Uid));
+        return isEnded || isOwn ? merged with { ActiveRecovery = ours.ActiveRecovery, Work = ours.Work } : merged;
     }
 
     private static string Settle(string table, MergedRow row, string manager) =>
         table == FleetTables.Decisions
-            ? FleetJson.Write(Settled(DropLateOpening(KeepPromotion(row), row, manager)))
+            ? FleetJson.Write(Settled(DropEndedWork(KeepPromotion(row), row, manager)))
             : row.Merged;
 
     private static ClusterState Read(string? json) => json is null ? new() : FleetJson.Read<ClusterState>(json);

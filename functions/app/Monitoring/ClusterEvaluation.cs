@@ -19,7 +19,7 @@ public sealed class ClusterEvaluation(
     RecoveryTrigger trigger,
     TermExchange terms,
     OrphanedWork orphans,
-    AbandonedChange abandoned,
+    DetachedTerm detached,
     UnsettledWork unsettled,
     StalledWork stalls,
     Reconciler reconciler,
@@ -128,7 +128,7 @@ public sealed class ClusterEvaluation(
         }
 
         var record = await writer.DescribeAsync(topology, findings, cancellationToken);
-        if (terms.IsReadDue() || await abandoned.IsFailoverLeftAsync(topology, cancellationToken))
+        if (terms.IsReadDue())
         {
             // Silent agents must not delay the verdict.
             await writer.WriteAsync(record, topology, cancellationToken);
@@ -138,6 +138,11 @@ public sealed class ClusterEvaluation(
             }
         }
 
+        if (await detached.IsBehindAsync(topology, client, cancellationToken))
+        {
+            await writer.WriteAsync(record, topology, cancellationToken);
+            return;
+        }
         terms.Offer();
         await orphans.ResumeAsync(record, topology, client, cancellationToken);
 

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Reconciliation;
 using Ham4Db.Functions.Reconciliation.Fences;
 using Ham4Db.Functions.State.Inventory;
 using Microsoft.Extensions.DependencyInjection;
@@ -18,6 +19,7 @@ public sealed class ClusterMonitor(
     FenceRelay relay,
     MonitorInbox inbox,
     ClusterEvaluation evaluation,
+    DetachedTerm detached,
     PseudoGtidInjector pseudoGtid,
     PeriodicAccessCheck access,
     DiskWatch disks,
@@ -96,6 +98,7 @@ public sealed class ClusterMonitor(
             cluster.State.LastRecovery?.Epoch != state.LastRecovery?.Epoch
             || cluster.State.Demoted.Count != state.Demoted.Count
             || state.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }
+            || detached.IsFollowing
         )
         {
             await evaluation.RunAsync(client, cancellationToken);

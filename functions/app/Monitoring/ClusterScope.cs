@@ -25,6 +25,7 @@ public static class ClusterScope
             .AddScoped<RecoveryTrigger>()
             .AddScoped<OrphanedWork>()
             .AddScoped<AbandonedChange>()
+            .AddScoped<DetachedTerm>()
             .AddScoped<UnsettledWork>()
             .AddScoped<TermExchange>()
             .AddScoped<StalledWork>()

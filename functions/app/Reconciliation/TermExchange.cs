@@ -19,7 +19,6 @@ public sealed class TermExchange(
     TimeProvider time
 )
 {
-    private static readonly TimeSpan ReadTimeout = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(2);
 
     // Agents register with a new store at their next heartbeat.
@@ -67,7 +66,7 @@ public sealed class TermExchange(
     public async Task<bool> TryAdoptAsync(DurableTaskClient client, CancellationToken cancellationToken)
     {
         var members = Members;
-        var copies = await terms.ReadAsync(cluster.Id, members, ReadTimeout);
+        var copies = await terms.ReadAsync(cluster.Id, members, AgentTerms.ReadTimeout);
         _hasSeenCopy |= copies.Values.Any(kept => kept?.Term is { IsProtected: true });
         await ExpectPrimaryAsync(copies, cancellationToken);
         var newest = TermCopy.FindNewest(copies) ?? await AskUndiscoveredAsync(copies);
@@ -114,7 +113,7 @@ public sealed class TermExchange(
     {
         var named = copies.Values.OfType<ClusterState>().SelectMany(copy => copy.Desired.Members);
         List<InstanceKey> others = [.. named.Select(member => member.Key).Except(copies.Keys).Except(Members)];
-        var answers = copies.Concat(await terms.ReadAsync(cluster.Id, others, ReadTimeout)).ToDictionary();
+        var answers = copies.Concat(await terms.ReadAsync(cluster.Id, others, AgentTerms.ReadTimeout)).ToDictionary();
         var newest = TermCopy.FindNewest(answers);
         return newest is not null && cluster.Instances.ContainsKey(FindCandidate(newest) ?? newest.Term!.Key)
             ? newest
@@ -140,7 +139,8 @@ public sealed class TermExchange(
         }
     }
 
-    private async Task AdoptAsync(ClusterState copy, DurableTaskClient client, CancellationToken cancellationToken)
+    /// <summary>Replaces the decisions about the primary with a copy of the agents.</summary>
+    internal async Task AdoptAsync(ClusterState copy, DurableTaskClient client, CancellationToken cancellationToken)
     {
         // An interrupted recovery is resumed at once, and no replica may lead to its old primary or its candidate.
         var sibling = cluster.Instances[Members[0]].Member.Snapshot;

@@ -62,6 +62,41 @@ public sealed class TermCopyTests
         Assert.Null(TermCopy.FindNewest(new Dictionary<InstanceKey, ClusterState?> { [First] = TermCopy.Of(Backup) }));
 
     [Fact]
+    public void Later_recoveries_do_not_outrank_a_promotion_that_their_manager_has_missed()
+    {
+        var promoted = Backup with
+        {
+            Term = new(Second, Now) { Epoch = 10, IsProtected = true },
+        };
+        var stale = Backup with { Epoch = 12, LastRecovery = Failover("repair") with { Epoch = 12 } };
+
+        Assert.True(TermCopy.HasUnknownPromotion(promoted, stale));
+        Assert.True(TermCopy.IsNewer(promoted, stale));
+        Assert.False(TermCopy.HasUnknownChange(stale, promoted));
+    }
+
+    [Fact]
+    public void A_failover_under_the_same_epoch_stops_its_rival_once_it_has_a_plan()
+    {
+        var rival = Backup with { ActiveRecovery = Failover("rival") };
+        var begun = Backup with { ActiveRecovery = Failover("first") };
+        var plan = new RecoveryPlan
+        {
+            Kind = RecoveryKind.DeadPrimary,
+            ClusterId = "shop",
+            OldPrimary = First,
+            Candidate = Second,
+        };
+        var planned = begun with { ActiveRecovery = begun.ActiveRecovery with { Plan = plan } };
+
+        Assert.False(TermCopy.HasUnknownPromotion(begun, rival));
+        Assert.True(TermCopy.HasUnknownPromotion(planned, rival));
+        Assert.True(TermCopy.HasUnknownPromotion(planned, begun));
+        Assert.False(TermCopy.HasUnknownPromotion(planned, planned));
+        Assert.True(TermCopy.IsNewer(TermCopy.Succeeding(rival, planned), rival));
+    }
+
+    [Fact]
     public void A_new_store_learns_that_commits_have_to_wait()
     {
         var adopted = AdoptionTransitions.Adopt(new ClusterState(), TermCopy.Of(Backup), "shop", Now);
@@ -114,4 +149,14 @@ public sealed class TermCopyTests
         Assert.Equal(First, Assert.Single(adopted.Demoted).Key);
         Assert.Equal(13, adopted.Epoch);
     }
+
+    private static RecoveryRecord Failover(string uid) =>
+        new()
+        {
+            Uid = uid,
+            ClusterId = "shop",
+            Kind = RecoveryKind.DeadPrimary,
+            Epoch = 10,
+            Failed = First,
+        };
 }

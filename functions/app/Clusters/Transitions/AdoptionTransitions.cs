@@ -54,18 +54,17 @@ internal static class AdoptionTransitions
     }
 
     /// <summary>The changes that a recovery in doubt may have begun, each with an unknown outcome.</summary>
-    public static IEnumerable<RecoveryStepRecord> PresumeSteps(ClusterState state, DateTimeOffset now)
-    {
-        if (state.FindUnsettled()?.Recovery is not { Plan: { } plan } recovery)
-        {
-            yield break;
-        }
+    public static IEnumerable<RecoveryStepRecord> PresumeSteps(ClusterState state, DateTimeOffset now) =>
+        state.FindUnsettled()?.Recovery is { Plan: { } plan } recovery ? PresumeSteps(recovery.Uid, plan, now) : [];
 
+    /// <summary>The changes of a plan, each with an unknown outcome.</summary>
+    public static IEnumerable<RecoveryStepRecord> PresumeSteps(string uid, RecoveryPlan plan, DateTimeOffset now)
+    {
         foreach (var step in plan.Steps)
         {
             if (NameOf(step.Kind) is { } name)
             {
-                yield return new(recovery.Uid, name, step.Target, Presumed, now, now, RecoveryStepRecord.Interrupted);
+                yield return new(uid, name, step.Target, Presumed, now, now, RecoveryStepRecord.Interrupted);
             }
         }
     }

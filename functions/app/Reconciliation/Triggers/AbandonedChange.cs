@@ -5,6 +5,7 @@ using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Recovery;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Reconciliation.Triggers;
@@ -25,54 +26,61 @@ public sealed class AbandonedChange(
     // The other managers test the lock too, each for a moment.
     private static readonly TimeSpan LockWait = TimeSpan.FromMilliseconds(100);
 
-    // A failover releases the lock between its steps, and its undo waits for the primary's agent without it.
-    private static readonly TimeSpan LongestBreak = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan UsualChange = TimeSpan.FromSeconds(2.5);
 
-    private long? _freeSince;
+    // While the cluster commits, its recovery may be running hooks, which need no lock.
+    private static readonly TimeSpan LongestHooks = TimeSpan.FromSeconds(30);
+
+    private (string Uid, long Epoch) _watched;
+    private long _watchedSince;
+    private bool _wasFree;
 
     /// <summary>Whether another manager's switchover has stopped writes, and the lock is free. Runs at each tick.</summary>
     public async Task<bool> IsSwitchoverLeftAsync(ClusterTopology topology, CancellationToken cancellationToken) =>
-        IsSwitchingOver() && await IsFreeAsync(topology, cancellationToken);
+        IsSwitchingOver() && await IsFreeAsync(topology, needsOutage: true, cancellationToken);
 
-    /// <summary>
-    /// Whether a failover that this manager's copy of the store lacks may have been left. Only the agents then know of it.
-    /// </summary>
-    public async Task<bool> IsFailoverLeftAsync(ClusterTopology topology, CancellationToken cancellationToken)
+    /// <summary>Whether a change that only the agents know of has been left. Runs at each tick.</summary>
+    public async Task<bool> IsLeftAsync(
+        RecoveryRecord change,
+        ClusterTopology topology,
+        CancellationToken cancellationToken
+    )
     {
-        var isFree = MayBeFailingOver(topology) && await IsFreeAsync(topology, cancellationToken);
-        _freeSince = isFree ? _freeSince ?? time.GetTimestamp() : null;
-        if (_freeSince is not { } since || time.GetElapsedTime(since) < LongestBreak)
+        if (_watched != (change.Uid, change.Epoch))
         {
-            return false;
+            (_watched, _watchedSince, _wasFree) = ((change.Uid, change.Epoch), time.GetTimestamp(), false);
         }
+        var age = time.GetElapsedTime(_watchedSince);
+        var wasFree = _wasFree;
 
-        _freeSince = null;
-        return true;
+        // Taking the lock early could make that manager wait for it.
+        _wasFree =
+            age >= UsualChange && await IsFreeAsync(topology, needsOutage: age < LongestHooks, cancellationToken);
+
+        // A failover releases the lock for a moment between its steps.
+        return wasFree && _wasFree;
     }
-
-    private bool MayBeFailingOver(ClusterTopology topology) =>
-        store.DetachedSince is not null
-        && cluster.State is { ActiveRecovery: null, Term: { IsProtected: true } term }
-        && topology.Members.Values.Any(member =>
-            member.Key != term.Key
-            && member is { IsLastCheckValid: true, IsDemoted: false }
-            && member.Snapshot.Replication is null or { Receiver: ReplicationThreadState.Stopped }
-        );
 
     private bool IsSwitchingOver() =>
         store.DetachedSince is not null
         && cluster.State is { ActiveRecovery.Kind: RecoveryKind.PlannedTakeover, Work: { } work }
         && work.Manager != managers.Name;
 
-    private async Task<bool> IsFreeAsync(ClusterTopology topology, CancellationToken cancellationToken)
+    private async Task<bool> IsFreeAsync(
+        ClusterTopology topology,
+        bool needsOutage,
+        CancellationToken cancellationToken
+    )
     {
         var responding = topology.Members.Values.Where(member => member.IsLastCheckValid);
-        var answers = await Task.WhenAll(responding.Select(member => IsFreeOnAsync(member.Key, cancellationToken)));
+        var answers = await Task.WhenAll(
+            responding.Select(member => IsFreeOnAsync(member.Key, needsOutage, cancellationToken))
+        );
         return answers.Length > 0 && !answers.Contains(false);
     }
 
     // The server's role is read afresh, because the monitor's last probe may predate the promotion.
-    private async Task<bool> IsFreeOnAsync(InstanceKey key, CancellationToken cancellationToken)
+    private async Task<bool> IsFreeOnAsync(InstanceKey key, bool needsOutage, CancellationToken cancellationToken)
     {
         using var limit = new Deadline(FailoverTimeouts.Probe, time, cancellationToken);
         try
@@ -84,7 +92,7 @@ public sealed class AbandonedChange(
             var isStopped = snapshot.IsReadOnly || CommitCheck.LacksAcknowledgers(snapshot);
 
             // The lock ends with this session. It cannot be described reliably, because that needs privileges.
-            return isStopped && await session.TryLockAsync(PrimaryLock.Name, LockWait, limit.Token);
+            return (isStopped || !needsOutage) && await session.TryLockAsync(PrimaryLock.Name, LockWait, limit.Token);
         }
         catch (Exception exception)
             when (exception is InstanceUnreachableException or InstanceOperationException

@@ -39,6 +39,7 @@ public sealed class PromoteCandidate(
     {
         var cancellationToken = context.CancellationToken;
         InstanceKey[] doubtful = [input.Plan!.OldPrimary, .. input.Plan.LostReplicas.Select(v => v.Instance)];
+        await promotions.PresumeLostStepsAsync(input, cancellationToken);
         for (var attempt = 1; ; attempt++)
         {
             await using var claim = primaryLock.Begin(
@@ -51,6 +52,12 @@ public sealed class PromoteCandidate(
             {
                 var xid = await PromoteAsync(input, claim, cancellationToken);
                 var repointed = await TryRepointAsync(input, context);
+                if (repointed is not { Errors: [] } && await promotions.IsLostAloneAsync(input, cancellationToken))
+                {
+                    return PromotionResult.Of(
+                        StepResult.Unknown($"{input.Plan.Candidate} failed before any replica could follow it.")
+                    );
+                }
                 await commitLock.RunAsync(input.Ticket, input.Plan.Candidate!.Value, cancellationToken);
                 var doubt = await replay.FindDoubtAsync(input, cancellationToken)
                     ?? await oldPrimary.FindDoubtAsync(input, cancellationToken);
@@ -67,12 +74,25 @@ public sealed class PromoteCandidate(
             }
             catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
             {
-                if (attempt == Tries)
+                if (attempt == Tries || await IsStillSilentAsync(input, exception, cancellationToken))
                 {
                     return await ReportFailureAsync(input, exception.Message, cancellationToken);
                 }
             }
         }
+    }
+
+    // A second try would only wait for every timeout again.
+    private async Task<bool> IsStillSilentAsync(
+        RecoveryStepInput input,
+        Exception failure,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = input.Plan!.Candidate!.Value;
+        return failure is InstanceUnreachableException { Failure.Kind: ProbeFailureKind.Timeout }
+            && await engines.For(key).PingAsync(key, ProbeTimeouts.Patient, cancellationToken)
+                is { Failure.Kind: ProbeFailureKind.Timeout };
     }
 
     // Another candidate may be tried only if this one cannot accept writes beside it.

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Clusters.Transitions;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.State.Clusters;
@@ -16,6 +17,7 @@ public sealed class PromotionOutcomes(
     EngineRegistry engines,
     EpochSessionFactory sessions,
     FleetStore store,
+    ThisProcess process,
     TimeProvider time
 )
 {
@@ -85,6 +87,45 @@ public sealed class PromotionOutcomes(
             .Members.Values.Where(member => member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false })
             .Select(member => member.Key);
         return [.. interrupted.Promoted.Except(writable).Where(interrupted.IsStarved)];
+    }
+
+    /// <summary>
+    /// Whether a promoted candidate is gone and has never had a replica. No failover could replace such a primary, but
+    /// it has acknowledged nothing, so its promotion can still be undone.
+    /// </summary>
+    public async Task<bool> IsLostAloneAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    {
+        var candidate = input.Plan!.Candidate!.Value;
+        var state = await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken);
+        var steps = await store.Steps.ListAsync(input.Ticket.Uid, cancellationToken);
+        return state.Term is { IsProtected: true }
+            && candidate.Engine != DatabaseEngine.OpenGauss
+            && !steps.Exists(step => step.Step == RecoveryTimeline.Repoint)
+            && !(await engines.For(candidate).PingAsync(candidate, ProbeTimeouts.Patient, cancellationToken)).IsAlive;
+    }
+
+    /// <summary>
+    /// A manager that restarts while the shared store is down has only its local copy, which may lack the last steps of
+    /// its previous process. It must then assume that the promotion has begun.
+    /// </summary>
+    public async Task PresumeLostStepsAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    {
+        if (input.Plan is not { } plan || input.PreparedBy is "" || input.PreparedBy == process.Id)
+        {
+            return;
+        }
+        var steps = await store.Steps.ListAsync(input.Ticket.Uid, cancellationToken);
+        if (
+            store.DetachedSince is null
+            || steps.Exists(step => step.Step == RecoveryTimeline.Promote && step.Target == plan.Candidate)
+        )
+        {
+            return;
+        }
+        foreach (var step in AdoptionTransitions.PresumeSteps(input.Ticket.Uid, plan, time.GetUtcNow()))
+        {
+            await store.Steps.SaveAsync(step, cancellationToken);
+        }
     }
 
     /// <summary>The outcome of the promotion of one candidate.</summary>

@@ -35,6 +35,7 @@ public sealed class UndoFailover(
     public async Task<UndoResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
         var cancellationToken = context.CancellationToken;
+        await promotions.PresumeLostStepsAsync(input, cancellationToken);
         var result = await UndoAsync(input, hasResumed: false, cancellationToken);
         if (result.MayHaveSuccessor || result.Problems.Count == 0)
         {

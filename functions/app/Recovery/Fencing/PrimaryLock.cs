@@ -71,9 +71,22 @@ public sealed class PrimaryLock(
         var locks = voters
             .Where(m => m.IsLastCheckValid)
             .Select(m => new InstanceLock(m.Key, doubtful.Contains(m.Key), ticket, engines));
-        var saving = SaveTermAsync(ticket, state, servers.ConvertAll(m => m.Key));
+        var keys = servers.ConvertAll(m => m.Key);
+        if (store.DetachedSince is not null && state.Term is { IsProtected: true })
+        {
+            return new ClusterLocks([.. locks], voters.Count, () => ReplaceTermAsync(ticket, state, keys));
+        }
+        var saving = SaveTermAsync(ticket, state, keys);
         background.Track(saving);
-        return new ClusterLocks([.. locks], voters.Count, saving);
+        return new ClusterLocks([.. locks], voters.Count, () => saving);
+    }
+
+    // Without the store, only the locks keep another manager from promoting between this read and this write.
+    private async Task<bool> ReplaceTermAsync(EpochTicket ticket, ClusterState state, List<InstanceKey> servers)
+    {
+        var copy = await terms.ReadLatestAsync(ticket.ClusterId, state, servers, AgentTerms.ReadTimeout);
+        var isBehind = copy is not null && TermCopy.HasUnknownPromotion(copy, state);
+        return !isBehind && await SaveTermAsync(ticket, TermCopy.Succeeding(copy, state), servers);
     }
 
     // Agents also know of a newer recovery that this manager's store has missed.

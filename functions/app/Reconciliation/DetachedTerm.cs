@@ -1,0 +1,66 @@
+using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Managers;
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Reconciliation.Triggers;
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Reconciliation;
+
+/// <summary>
+/// While the shared store is down, every manager decides from a local copy, and only the agents know what the others
+/// have done. A manager therefore compares its term with theirs before each decision.
+/// </summary>
+public sealed class DetachedTerm(
+    MonitoredCluster cluster,
+    AgentTerms terms,
+    TermExchange exchange,
+    AbandonedChange abandoned,
+    ManagerHeartbeats managers,
+    FleetStore store
+)
+{
+    /// <summary>The latest comparison found another manager's work, so the next one is due at the next tick.</summary>
+    public bool IsFollowing { get; private set; }
+
+    private bool IsRecovering =>
+        cluster.State is { ActiveRecovery: not null, Work: { } work } && work.Manager == managers.Name;
+
+    /// <summary>Takes a newer term from the agents, or gives them the end of this manager's own change.</summary>
+    /// <returns>Whether nothing may be decided on the present view.</returns>
+    public async Task<bool> IsBehindAsync(
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        IsFollowing = false;
+        var state = cluster.State;
+        if (store.DetachedSince is null || state.Term is not { IsProtected: true } || IsRecovering)
+        {
+            return false;
+        }
+        List<InstanceKey> members = [.. cluster.Instances.Keys.Order()];
+        if (await terms.ReadLatestAsync(cluster.Id, state, members, AgentTerms.ReadTimeout) is not { } copy)
+        {
+            return false;
+        }
+
+        var isBehind = TermCopy.HasUnknownChange(copy, state) || TermCopy.IsAhead(copy, state);
+        if (!isBehind)
+        {
+            if (TermCopy.IsCompletedBy(copy, state))
+            {
+                await terms.SaveAsync(cluster.Id, TermCopy.Succeeding(copy, state), members, AgentTerms.ReadTimeout);
+            }
+            return false;
+        }
+
+        IsFollowing = true;
+        if (copy.ActiveRecovery is not { } running || await abandoned.IsLeftAsync(running, topology, cancellationToken))
+        {
+            await exchange.AdoptAsync(copy, client, cancellationToken);
+        }
+        return true;
+    }
+}
