@@ -7,7 +7,7 @@ namespace Ham4Db.Engines.MySql.Sessions;
 
 /// <content>
 /// The relay log may hold the only copy of acknowledged transactions. Every statement that makes the server delete it
-/// goes through <see cref="DiscardRelayLogAsync"/>, which compares what was received with what was executed.
+/// follows <see cref="CheckAppliedAsync"/>, which compares what was received with what was executed.
 /// </content>
 internal sealed partial class MySqlSession
 {

@@ -137,7 +137,12 @@ internal sealed partial class MySqlSession
     /// A semi-synchronous MariaDB replica that stops connects to its source once more to say so, for rpl_semi_sync_slave_kill_conn_timeout
     /// seconds (5 by default, 0 is for ever) when the source hangs. One second is the least that can be set.
     /// </summary>
-    private async Task StopAsync(string what, string statement, CancellationToken cancellationToken)
+    private async Task StopAsync(
+        string what,
+        string statement,
+        CancellationToken cancellationToken,
+        Func<Task>? beforeAsync = null
+    )
     {
         const string Setting = "rpl_semi_sync_slave_kill_conn_timeout";
         var known = Dialect is { IsMariaDb: true, IsBinlogServer: false }
@@ -152,10 +157,17 @@ internal sealed partial class MySqlSession
         {
             isChanged = await TrySetAsync(Setting, "1", cancellationToken);
         }
-        await RunAsync(what, statement, cancellationToken);
-        if (isChanged)
+        try
         {
-            await TrySetAsync(Setting, known!.Tables[0].At(0, 1) ?? "5", cancellationToken);
+            await (beforeAsync?.Invoke() ?? Task.CompletedTask);
+            await RunAsync(what, statement, cancellationToken);
+        }
+        finally
+        {
+            if (isChanged && connection.IsUsable)
+            {
+                await TrySetAsync(Setting, known!.Tables[0].At(0, 1) ?? "5", cancellationToken);
+            }
         }
     }
 

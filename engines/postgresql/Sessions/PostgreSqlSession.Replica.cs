@@ -44,14 +44,7 @@ internal sealed partial class PostgreSqlSession
         {
             return;
         }
-        _formerName = facts.StandbyName;
-        if (facts.PrimarySlotName.Length > 0)
-        {
-            _left =
-            [
-                .. LeftBy(facts).Select(left => new LeftSlot(left, facts.PrimarySlotName, facts.SystemIdentifier, key)),
-            ];
-        }
+        RememberSource(facts);
         await SetSourceAsync(facts.PrimaryConnInfo.WithoutSource(), cancellationToken);
     }
 
@@ -112,6 +105,19 @@ internal sealed partial class PostgreSqlSession
     {
         var settings = (await ReadFactsAsync(cancellationToken)).PrimaryConnInfo;
         return settings.User.Length > 0 ? new ReplicationCredentials(settings.User, settings.Password) : null;
+    }
+
+    // A promotion needs the standby's former name, and drops its slot on its former source.
+    private void RememberSource(ServerFacts facts)
+    {
+        _formerName = facts.StandbyName;
+        if (facts.PrimarySlotName.Length > 0)
+        {
+            _left =
+            [
+                .. LeftBy(facts).Select(left => new LeftSlot(left, facts.PrimarySlotName, facts.SystemIdentifier, key)),
+            ];
+        }
     }
 
     private async Task<ServerFacts> StandbyAsync(CancellationToken cancellationToken)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Ham4Db.Core.Ports;
-using Ham4Db.Engines.PostgreSql.Slots;
 using Npgsql;
 
 namespace Ham4Db.Engines.PostgreSql.Sessions;
@@ -34,11 +33,7 @@ internal sealed partial class PostgreSqlSession
                     $"{key} is a standby of {facts.PrimaryConnInfo.Source}: only a standby without a source can be promoted."
                 );
             }
-            await SetAsync("default_transaction_read_only", "off", cancellationToken);
-            if (_expected.Count > 0)
-            {
-                await LetSubscribersWaitAsync(cancellationToken);
-            }
+            await PrepareForWritesAsync(cancellationToken);
             await PromoteAsync(cancellationToken);
             return;
         }
@@ -92,47 +87,6 @@ internal sealed partial class PostgreSqlSession
     /// <inheritdoc/>
     /// <remarks>Nothing is switched on a standby: its source decides whom it waits for.</remarks>
     public Task SetSemiSyncReplicaAsync(bool enabled, CancellationToken cancellationToken) => Task.CompletedTask;
-
-    private async Task PromoteAsync(CancellationToken cancellationToken)
-    {
-        // The server itself would look ten times a second whether it is done.
-        await AskAsync("SELECT pg_promote(false)::text", cancellationToken);
-        var polls = 0;
-        async Task<bool> IsPromotedAsync()
-        {
-            var isPromoted = await ScalarAsync("SELECT pg_is_in_recovery()::text", cancellationToken) is "false" or "f";
-            polls++;
-
-            // The startup process can sleep for wal_retrieve_retry_interval after it has seen the request. A reload wakes it.
-            if (!isPromoted && polls > 1 && int.IsPow2(polls))
-            {
-                await AskAsync("SELECT pg_reload_conf()::text", cancellationToken);
-            }
-
-            return isPromoted;
-        }
-
-        if (!await UntilAsync(IsPromotedAsync, options.OperationTimeout, Pause, cancellationToken))
-        {
-            throw new InstanceOperationException(
-                $"{key} did not complete its promotion within {options.OperationTimeout.TotalSeconds:F0} s."
-            )
-            {
-                MayStillHappen = true,
-            };
-        }
-
-        // A tool reconnects within seconds, and applications must not wait for its slot.
-        if (memory.HasSlotsToKeep)
-        {
-            _ = new SlotKeeper(opener, options, _ => memory, cleaner.Logger).SwitchOverAsync(key);
-        }
-        foreach (var slot in _left)
-        {
-            memory.SlotsLeft.Add(slot);
-        }
-        cleaner.Begin(memory.SlotsLeft);
-    }
 
     // A commit that waits for the disk takes with it whatever was committed without waiting: afterwards the position is final.
     private async Task FlushAsync(CancellationToken cancellationToken)

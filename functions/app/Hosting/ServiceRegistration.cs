@@ -197,6 +197,7 @@ public static class ServiceRegistration
         services.AddSingleton<SwitchoverUndo>();
         services.AddSingleton<WriteStop>();
         services.AddSingleton<AgentUndo>();
+        services.AddSingleton<SwitchoverPromotion>();
         services.AddSingleton<InstanceRepair>();
         services.AddSingleton<LostReplicaDetacher>();
         services.AddSingleton<RepointReplicas>();

@@ -23,6 +23,15 @@ internal static class WriteAccess
         CancellationToken cancellationToken
     )
     {
+        if (grant.CloseUndoAsync is { } closeUndoAsync)
+        {
+            if (await TryPromoteAtOnceAsync(session, grant.Commits, closeUndoAsync, cancellationToken))
+            {
+                return;
+            }
+            await closeUndoAsync();
+            await session.StopReplicationAsync(cancellationToken);
+        }
         await grant.Commits.ApplyAsync(session, cancellationToken);
 
         // If this process dies now, the next one finds a candidate without a source that has its durability.
@@ -39,7 +48,24 @@ internal static class WriteAccess
         await SetAsync(session, readOnly: false, cancellationToken);
     }
 
-#pragma warning disable RS0030 // This is the call that the ban leaves.
+#pragma warning disable RS0030 // These are the calls that the ban leaves.
+    private static async Task<bool> TryPromoteAtOnceAsync(
+        IInstanceSession session,
+        CommitSettings commits,
+        Func<Task> closeUndoAsync,
+        CancellationToken cancellationToken
+    )
+    {
+        if (commits.Waits != true)
+        {
+            return false;
+        }
+
+        // A MySQL replica whose source side is on would block its applier after an undo.
+        await (commits with { Waits = null }).ApplyAsync(session, cancellationToken);
+        return await session.TryPromoteAtOnceAsync(commits.StandbyNames is null, closeUndoAsync, cancellationToken);
+    }
+
     private static Task SetAsync(IInstanceSession session, bool readOnly, CancellationToken cancellationToken) =>
         session.SetReadOnlyAsync(readOnly, cancellationToken);
 #pragma warning restore RS0030
@@ -55,4 +81,10 @@ internal sealed record WriteGrant(CommitSettings Commits, Func<CancellationToken
 {
     /// <summary>The server is promoted, and forgets its source.</summary>
     public bool ResetsReplication { get; init; }
+
+    /// <summary>
+    /// Ends the time in which an agent can undo the switchover. The server still replicates until then, and is promoted
+    /// with the next request, so that writes return even if this manager fails.
+    /// </summary>
+    public Func<Task>? CloseUndoAsync { get; init; }
 }

@@ -41,12 +41,35 @@ internal sealed class PostgreSqlSession(PostgreSqlEngine engine, PostgreSqlServe
         await SetDefaultReadOnlyAsync(readOnly, cancellationToken);
         if (isStandby && !readOnly)
         {
-            await PromoteAsync(cancellationToken);
+            await ChangeAsync("promote", Server.Promote, cancellationToken);
+            await AwaitPromotionAsync(cancellationToken);
         }
         else if (!isStandby && readOnly)
         {
             await RunAsync(WriteEmptyTransaction, cancellationToken);
         }
+    }
+
+    public async Task<bool> TryPromoteAtOnceAsync(
+        bool enablesSemiSync,
+        Func<Task> beforeRequestAsync,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await RunAsync(() => !Server.IsStandby || FencedStandbyNames.IsIn(Server.StandbyNames), cancellationToken))
+        {
+            return false;
+        }
+        await Engine.EndFenceRequestsAsync(Key, cancellationToken);
+        await SetSemiSyncSourceAsync(enablesSemiSync, cancellationToken);
+        await SetDefaultReadOnlyAsync(isReadOnly: false, cancellationToken);
+        await beforeRequestAsync();
+        await ChangeAtOnceAsync(
+            [("source = none", () => Server.SetSource(address: null, isStopped: true)), ("promote", Server.Promote)],
+            cancellationToken
+        );
+        await AwaitPromotionAsync(cancellationToken);
+        return true;
     }
 
     public Task StopWritesAsync(TimeSpan budget, CancellationToken cancellationToken) =>
@@ -249,9 +272,8 @@ internal sealed class PostgreSqlSession(PostgreSqlEngine engine, PostgreSqlServe
             : throw Refusal("it runs as a primary. Only the agent on its host can make it a standby.");
     }
 
-    private async Task PromoteAsync(CancellationToken cancellationToken)
+    private async Task AwaitPromotionAsync(CancellationToken cancellationToken)
     {
-        await ChangeAsync("promote", Server.Promote, cancellationToken);
         if (!await UntilAsync(() => !Server.IsStandby, Patience, cancellationToken))
         {
             throw new InstanceOperationException($"{Key} did not complete its promotion") { MayStillHappen = true };

@@ -92,18 +92,44 @@ internal abstract class SqlSession<TServer> : IAsyncDisposable
     }
 
     protected Task ChangeAsync(string what, Action change, CancellationToken cancellationToken) =>
-        RunAsync(
-            () =>
-            {
-                Engine.World.TellChange(Engine.Process.Host, Server, what);
-                change();
-                return true;
-            },
-            cancellationToken
-        );
+        RunAsync(() => Apply(what, change), cancellationToken);
 
-    /// <summary>Sends a statement. One that times out or is canceled can still run later, and ends the session.</summary>
-    protected async Task<T> RunAsync<T>(Func<T> statement, CancellationToken cancellationToken)
+    /// <summary>Sends several changes as one request. The server can fail between two, but does not need the client.</summary>
+    protected Task ChangeAtOnceAsync(
+        IReadOnlyList<(string What, Action Change)> changes,
+        CancellationToken cancellationToken
+    )
+    {
+        return SendAsync<bool>(answer => Continue(0, answer), cancellationToken);
+
+        void Continue(int next, Action<(bool IsOpen, bool Value)> answer)
+        {
+            var result = Execute(() => Apply(changes[next].What, changes[next].Change));
+            if (!result.IsOpen || next == changes.Count - 1)
+            {
+                answer(result);
+                return;
+            }
+            _onTheirWay++;
+            _peer.After(Engine.World.Scheduler.Between(0.2, 3), () => Continue(next + 1, answer));
+        }
+    }
+
+    protected Task<T> RunAsync<T>(Func<T> statement, CancellationToken cancellationToken) =>
+        SendAsync<T>(answer => answer(Execute(statement)), cancellationToken);
+
+    private bool Apply(string what, Action change)
+    {
+        Engine.World.TellChange(Engine.Process.Host, Server, what);
+        change();
+        return true;
+    }
+
+    /// <summary>Sends a request. One that times out or is canceled can still run later, and ends the session.</summary>
+    private async Task<T> SendAsync<T>(
+        Action<Action<(bool IsOpen, T? Value)>> serve,
+        CancellationToken cancellationToken
+    )
     {
         cancellationToken.ThrowIfCancellationRequested();
         var failure = CallFailure.Disconnected;
@@ -111,7 +137,7 @@ internal abstract class SqlSession<TServer> : IAsyncDisposable
         {
             _onTheirWay++;
             var call = new Call<(bool IsOpen, T? Value)>(Engine.World.Network, Engine.Process, Server) { Peer = _peer };
-            var sent = call.SendAsync(answer => answer(Execute(statement)), Patience, cancellationToken);
+            var sent = call.SendAsync(serve, Patience, cancellationToken);
             await ((Task)sent).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (sent.IsCanceled)
             {

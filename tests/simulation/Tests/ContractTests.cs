@@ -1,3 +1,4 @@
+using Ham4Db.Core.Ports;
 using Ham4Db.Simulator.Contracts;
 using Ham4Db.Simulator.Scenarios;
 using Xunit;
@@ -9,6 +10,8 @@ public sealed class ContractTests(SharedPlayer shared) : IClassFixture<SharedPla
 {
     public static TheoryData<string, string> Contracts =>
         [.. from engine in RealEngines from name in ServerContracts.Names select ($"{engine}", name)];
+
+    public static TheoryData<string> Engines => [.. RealEngines.Select(engine => $"{engine}")];
 
     private static SimEngine[] RealEngines =>
         LongMatrix.IsWanted
@@ -23,10 +26,49 @@ public sealed class ContractTests(SharedPlayer shared) : IClassFixture<SharedPla
         var simulated = shared.Player.Send(new(new Scenario(Seed: 1, new Setup(kind), Faults: []), Contract: contract));
         Assert.True(simulated.Violations.Count == 0, $"{simulated}");
 
-        await using var real =
-            kind == SimEngine.PostgreSql
-                ? await RealPostgreSqlRig.StartAsync(simulated.Transcript)
-                : await RealMySqlRig.StartAsync(kind, simulated.Transcript);
+        await using var real = await StartAsync(kind, simulated.Transcript);
         await ServerContracts.RunAsync(contract, real);
     }
+
+    // The simulator assumes this, and its network has no proxy with which a contract could show it.
+    [Theory]
+    [MemberData(nameof(Engines))]
+    public async Task A_real_server_completes_a_promotion_whose_manager_has_died(string engine)
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var rig = await StartAsync(Enum.Parse<SimEngine>(engine), []);
+        await rig.ChangeAsync(3, (session, _) => session.RepointAsync(rig.Key(2), new RepointOptions(), token));
+        await rig.ChangeAsync(3, (session, _) => session.StartReplicationAsync(token));
+        Assert.True(await rig.InsertAsync(1, row: 1));
+        Assert.True(await rig.EventuallyAsync(() => rig.HasRowAsync(3, row: 1)));
+        using var manager = new DyingClient(rig.Key(2).Host, rig.Key(2).Port);
+        await using var candidate = await rig.Engine.OpenSessionAsync(
+            rig.Key(2) with
+            {
+                Port = manager.Port,
+            },
+            Rig.Patience,
+            token
+        );
+
+        await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+            candidate.TryPromoteAtOnceAsync(enablesSemiSync: true, DieAsync, token)
+        );
+
+        Assert.True(await rig.EventuallyAsync(async () => (await rig.PingAsync(2)).IsWritable == true));
+        Assert.True(await rig.InsertAsync(2, row: 2).WaitAsync(Rig.Patience, token));
+        var promoted = await rig.Engine.ProbeAsync(rig.Key(2), Rig.Patience, token);
+        Assert.True(promoted.Snapshot is { IsReplica: false, SemiSync: { SourceActive: true, ConnectedReplicas: 1 } });
+
+        Task DieAsync()
+        {
+            manager.DieAfterNextRequest();
+            return Task.CompletedTask;
+        }
+    }
+
+    private static async Task<RealRig> StartAsync(SimEngine kind, IReadOnlyList<string> expected) =>
+        kind == SimEngine.PostgreSql
+            ? await RealPostgreSqlRig.StartAsync(expected)
+            : await RealMySqlRig.StartAsync(kind, expected);
 }

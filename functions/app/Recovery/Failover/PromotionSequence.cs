@@ -14,10 +14,11 @@ public static class PromotionSequence
         EpochSession candidate,
         RecoveryPlan plan,
         PrimaryClaim claim,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        Func<Task>? closeUndoAsync = null
     ) =>
         candidate.FollowUpAsync(
-            session => RunAsync(candidate, session, plan, claim, cancellationToken),
+            session => RunAsync(candidate, session, plan, claim, closeUndoAsync, cancellationToken),
             cancellationToken
         );
 
@@ -26,6 +27,7 @@ public static class PromotionSequence
         IInstanceSession session,
         RecoveryPlan plan,
         PrimaryClaim claim,
+        Func<Task>? closeUndoAsync,
         CancellationToken cancellationToken
     )
     {
@@ -34,7 +36,10 @@ public static class PromotionSequence
         try
         {
             await claim.EnsureAsync(cancellationToken);
-            await session.StopReplicationAsync(cancellationToken);
+            if (closeUndoAsync is null)
+            {
+                await session.StopReplicationAsync(cancellationToken);
+            }
             session.ExpectReplicas([
                 .. plan
                     .Steps.Where(s => s.Kind == PlanStepKind.Repoint && s.Source == plan.Candidate)
@@ -47,7 +52,11 @@ public static class PromotionSequence
             }
 
             await session.RetainLogForAsync(plan.OldPrimary, cancellationToken);
-            var grant = new WriteGrant(CommitSettings.Of(plan), claim.EnsureAsync) { ResetsReplication = true };
+            var grant = new WriteGrant(CommitSettings.Of(plan), claim.EnsureAsync)
+            {
+                ResetsReplication = true,
+                CloseUndoAsync = closeUndoAsync,
+            };
             await WriteAccess.GrantAsync(candidate, grant, cancellationToken);
         }
         finally

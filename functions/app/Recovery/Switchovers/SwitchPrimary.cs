@@ -24,19 +24,17 @@ public sealed class SwitchPrimary(
     WriteStop writeStop,
     AgentUndo agentUndo,
     SwitchoverUndo undo,
-    WriteFence fence,
+    SwitchoverPromotion promotion,
+    PromotionOutcomes promotions,
     OldPrimaryFence oldPrimaries,
     AbsentReplicas absent,
     RejoinOldPrimary rejoin,
     RecoveryTimeline timeline,
-    PromotionOutcomes promotions,
-    PrimaryAnnouncer announcer,
     RouterHolds routers,
     FleetStore store,
     TimeProvider time
 )
 {
-    private static readonly TimeSpan StorePatience = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SiblingPatience = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Runs the activity. A second run continues where the first one stopped, or undoes it.</summary>
@@ -44,6 +42,7 @@ public sealed class SwitchPrimary(
     public async Task<PromotionResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
         var cancellationToken = context.CancellationToken;
+        await promotions.PresumeLostStepsAsync(input, cancellationToken);
         try
         {
             await using var claim = primaryLock.Begin(input.Ticket, doubtful: [], cancellationToken);
@@ -99,7 +98,7 @@ public sealed class SwitchPrimary(
         {
             // The promotion has happened, even if another recovery is in charge by now.
             candidate.AuthorizeByLocks();
-            await AnnounceAsync(input, candidate, cancellationToken);
+            await promotion.AnnounceAsync(input, candidate, cancellationToken);
             await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);
             return PromotionResult.Promoted;
         }
@@ -131,7 +130,7 @@ public sealed class SwitchPrimary(
             // While the candidate has its source, an earlier run may have reopened the old primary without a record.
             if (isPromoting && await HasLeftSourceAsync(candidate, cancellationToken))
             {
-                await PromoteAsync(switchover, cancellationToken, cancellationToken);
+                await promotion.RunAsync(switchover, timer: null, left: null, cancellationToken);
             }
             else
             {
@@ -200,7 +199,7 @@ public sealed class SwitchPrimary(
         await switchover.Store.LocateAsync(old, cancellationToken);
         if (!areWritesStopped)
         {
-            await catchUp.RunAsync(switchover, old.Session, cancellationToken);
+            await catchUp.RunAsync(switchover, old, cancellationToken);
         }
 
         var timer = await agentUndo.StartAsync(switchover, areWritesStopped, cancellationToken);
@@ -214,7 +213,12 @@ public sealed class SwitchPrimary(
             replayed = SwitchoverRules.BlocksCommits(switchover.Plan)
                 ? await switchover.Candidate.Session.ProbeAsync(cancellationToken)
                 : null;
-            await PromoteInTimeAsync(switchover, switchover.Budget - time.GetElapsedTime(started), cancellationToken);
+            await promotion.RunAsync(
+                switchover,
+                timer,
+                switchover.Budget - time.GetElapsedTime(started),
+                cancellationToken
+            );
         }
         catch (Exception exception)
             when (!switchover.Siblings.IsPromoting
@@ -264,60 +268,4 @@ public sealed class SwitchPrimary(
     private static async Task<bool> HasLeftSourceAsync(EpochSession candidate, CancellationToken cancellationToken) =>
         candidate.Key.Engine == DatabaseEngine.OpenGauss
         || InterruptedPromotion.MayHaveTakenEffect(await candidate.Session.ProbeAsync(cancellationToken));
-
-    // Writes are stopped, so a stalled store must not keep the promotion from either beginning or being called off.
-    private async Task PromoteInTimeAsync(Switchover switchover, TimeSpan left, CancellationToken cancellationToken)
-    {
-        // The record may still arrive, and nothing on an openGauss candidate would show that it was called off.
-        var limit =
-            switchover.Candidate.Key.Engine == DatabaseEngine.OpenGauss
-                ? Timeout.InfiniteTimeSpan
-                : (left > StorePatience ? left : StorePatience) / 2;
-        using var recording = new Deadline(limit, time, cancellationToken);
-        try
-        {
-            await PromoteAsync(switchover, recording.Token, cancellationToken);
-        }
-        catch (OperationCanceledException)
-            when (!cancellationToken.IsCancellationRequested && !switchover.Siblings.IsPromoting)
-        {
-            throw new InstanceOperationException(
-                $"The store did not record the promotion within {limit.TotalSeconds:0.###} s."
-            );
-        }
-    }
-
-    private async Task PromoteAsync(
-        Switchover switchover,
-        CancellationToken recording,
-        CancellationToken cancellationToken
-    )
-    {
-        var candidate = switchover.Candidate;
-        await candidate.ChangeAsync(
-            RecoveryTimeline.Promote,
-            $"Promote {candidate.Key}: reset replication and make it writable.",
-            ChangeAsync,
-            recording
-        );
-        await AnnounceAsync(switchover.Input, candidate, cancellationToken);
-
-        Task ChangeAsync(IInstanceSession session)
-        {
-            timeline.BeginHurry(switchover.Ticket);
-            switchover.Siblings.MoveRest();
-            var promoting = PromotionSequence.RunAsync(candidate, switchover.Plan, switchover.Claim, cancellationToken);
-            return promotions.CompleteAsync(session.Key, promoting, cancellationToken);
-        }
-    }
-
-    private async Task AnnounceAsync(
-        RecoveryStepInput input,
-        EpochSession candidate,
-        CancellationToken cancellationToken
-    )
-    {
-        await announcer.PromotedAsync(input.Ticket, input.Plan!, cancellationToken);
-        await fence.ResumeEventsAsync(input.Ticket, candidate, cancellationToken);
-    }
 }

@@ -4,6 +4,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Sessions;
 
 namespace Ham4Db.Functions.Recovery.Switchovers;
 
@@ -15,6 +16,9 @@ public sealed class SwitchoverCatchUp(
     TimeProvider time
 )
 {
+    private const int PingsOfOutage = 2;
+    private static readonly TimeSpan PingPause = TimeSpan.FromSeconds(1);
+
     // InnoDB refreshes its list of transactions only if it has not been read for 100 ms.
     private static readonly TimeSpan ActivityPause = TimeSpan.FromMilliseconds(120);
 
@@ -32,7 +36,46 @@ public sealed class SwitchoverCatchUp(
 
     /// <summary>Returns when the write stop can be expected to fit into its budget.</summary>
     /// <exception cref="InstanceOperationException">It cannot.</exception>
-    internal async Task RunAsync(Switchover switchover, IUncheckedSession old, CancellationToken cancellationToken)
+    internal async Task RunAsync(Switchover switchover, EpochSession old, CancellationToken cancellationToken)
+    {
+        var state = await old.EnsureInChargeAsync(cancellationToken);
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var watching = state.Term is { IsProtected: true, IsClosed: false }
+            ? CancelAtOutageAsync(old.Key, waiting)
+            : Task.CompletedTask;
+        try
+        {
+            await WaitAsync(switchover, old.Session, waiting.Token);
+            waiting.Token.ThrowIfCancellationRequested();
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new InstanceOperationException(
+                $"{old.Key} no longer accepts writes, so the switchover gives way to its recovery."
+            );
+        }
+        finally
+        {
+            await waiting.CancelAsync();
+            await watching.ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+            );
+        }
+    }
+
+    // No other recovery can begin during a switchover, so it must not keep waiting after clients have lost the primary.
+    private async Task CancelAtOutageAsync(InstanceKey primary, CancellationTokenSource waiting)
+    {
+        for (var misses = 0; misses < PingsOfOutage; )
+        {
+            await Task.Delay(PingPause, time, waiting.Token);
+            var answer = await engines.For(primary).PingAsync(primary, ProbeTimeouts.Patient, waiting.Token);
+            misses = answer.IsWritable == true ? 0 : misses + 1;
+        }
+        await waiting.CancelAsync();
+    }
+
+    private async Task WaitAsync(Switchover switchover, IUncheckedSession old, CancellationToken cancellationToken)
     {
         // A ping starts the watch that tells a restart of the new primary from a kill.
         await engines.For(old.Key).PingAsync(switchover.Candidate.Key, FailoverTimeouts.Probe, cancellationToken);

@@ -191,6 +191,7 @@ public sealed class SwitchoverUndo(
         var key = input.Plan!.OldPrimary;
         if (input.Plan.Switchover is { ShutsDown: true })
         {
+            await agentUndo.EnsureReachedAsync(input);
             await engines.For(key).CleanShutdown!.ResumeAsync(key, Switchover.OrderOf(input), CancellationToken.None);
         }
 

@@ -23,7 +23,7 @@ public sealed class WriteStop(
 )
 {
     // The rest of the budget is for the promotion, or for the undo.
-    private const double ShareOfBudget = 0.85;
+    internal const double ShareOfBudget = 0.85;
 
     /// <summary>Throws unless the old primary is still read-only and has committed nothing since its final probe.</summary>
     internal static async Task EnsureUnchangedAsync(
@@ -192,6 +192,10 @@ public sealed class WriteStop(
                 }
 
                 // A primary that its agent reopens needs the candidate's acknowledgments.
+                if (AgentUndo.LastsUntilPromotion(timer))
+                {
+                    return;
+                }
                 await agentUndo.CancelAsync(timer, deadline);
 
                 // A lock can hold this up, so it belongs under the deadline and not into the promotion.
