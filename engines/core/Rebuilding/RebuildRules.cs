@@ -19,7 +19,11 @@ public static class RebuildRules
 
     /// <summary>Whether a primary's writes are stopped so that it can be copied, and return once a replica follows it.</summary>
     public static bool IsPausedForCopy(ClusterMember primary) =>
-        primary is { IsDonor: true, RestartedReadOnly: true, LostAtRestart.Length: 0 };
+        primary is { IsDonor: true, LostAtRestart.Length: 0 }
+        // Without the store, only the manager that has paused it knows that it is owed its writes.
+        && primary
+            is { RestartedReadOnly: true }
+                or { HoldsProtectedTerm: true, Snapshot: { IsReadOnly: true, SemiSync.ConnectedReplicas: 0 } };
 
     /// <summary>Why the cluster cannot do without a server and its data now.</summary>
     public static IEnumerable<string> WhyNeeded(ClusterTopology topology, InstanceKey key)

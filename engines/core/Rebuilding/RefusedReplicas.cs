@@ -1,5 +1,6 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Reconciliation;
 
 namespace Ham4Db.Core.Rebuilding;
@@ -40,6 +41,18 @@ public static class RefusedReplicas
             || suspect.ErrantGtidSet is { Length: > 0 }
             || (needed < oldestWal && !channel.UsesArchive);
     }
+
+    /// <summary>Whether a former MySQL or MariaDB primary needs binary logs that are purged, or is refused by its successor.</summary>
+    public static bool CannotRejoin(ClusterTopology topology, ClusterMember former) =>
+        former is { IsLastCheckValid: true, IsDiverged: false, Snapshot.Replication: not { IsRunning: true } }
+        && RebuildRules.WorkingPrimary(topology) is { LostAtRestart: "" } primary
+        && (
+            ReplicationCompatibility.NeedsPurged(former.Snapshot, primary.Snapshot)
+            || (
+                topology.SourceOf(former.Key)?.Key == primary.Key
+                && MemberDifferences.IsRefused(former.Snapshot.Replication!)
+            )
+        );
 
     private static bool IsStreaming(ClusterMember replica) =>
         replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true };

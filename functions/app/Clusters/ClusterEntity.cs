@@ -214,6 +214,10 @@ public sealed partial class ClusterEntity(
         await DecideAsync(async state =>
         {
             var demoted = state.Demoted.FirstOrDefault(d => d.Key == report.Key);
+            if (demoted is not null && !report.HasRejoined() && report.Problem != demoted.Problem)
+            {
+                OutcomeLog.NotRejoined(logger, report.Problem);
+            }
             if (demoted is not null && report.HasRejoined())
             {
                 await store.Steps.EndInterruptedAsync(demoted.RecoveryUid, Now, CancellationToken.None);

@@ -33,6 +33,10 @@ internal static partial class OutcomeLog
         {
             sentences.Add($"{successor} is the new primary.");
             sentences.Add($"Data loss: {plan?.Loss.Verdict?.ToString().ToLowerInvariant() ?? "unknown"}.");
+            if (plan?.Loss is { Verdict: LossVerdict.Possible } doubt && !ended.Errors.Contains(doubt.Description))
+            {
+                sentences.Add(doubt.Description);
+            }
         }
 
         if (ended.LostReplicas.Count > 0)
@@ -42,6 +46,9 @@ internal static partial class OutcomeLog
 
         return string.Join(' ', sentences.Concat(ended.Errors));
     }
+
+    [LoggerMessage(EventId = 3951, Level = LogLevel.Warning, Message = "{Problem}")]
+    internal static partial void NotRejoined(ILogger logger, string problem);
 
     [LoggerMessage(EventId = 1078, Message = "Recovery {Uid} ({Kind}) of {Instance} {Outcome}")]
     private static partial void Ended(

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Configuration;
@@ -47,6 +49,7 @@ public sealed partial class AutoRebuild(
         return RefusedReplicas
             .FindSuspects(topology)
             .Where(replica => MayTry(state, replica.Key, now - ReplicaPeriod, now))
+            .Concat(FindRefusedRejoins(state, topology, now))
             .Concat(state.Demoted.Count > 0 ? FindDiverged(state, topology, options, now) : [])
             .Where(member => member is { InMaintenance: false, Downtime: null or { Reason: Downtime.LostInRecovery } });
     }
@@ -86,7 +89,8 @@ public sealed partial class AutoRebuild(
             );
             if (plan.Refusals.Count == 0)
             {
-                return record with { Uid = id.Uid, Actor = RecoveryRequest.AutomaticActor };
+                var uid = store.DetachedSince is null ? id.Uid : DeriveUid(state, member.Key);
+                return record with { Uid = uid, Actor = RecoveryRequest.AutomaticActor };
             }
             LogRefused(logger, member.Key, plan.Refusals[0]);
         }
@@ -109,6 +113,27 @@ public sealed partial class AutoRebuild(
             .Select(d => topology.Members.GetValueOrDefault(d.Key))
             .OfType<ClusterMember>()
             .Where(member => member.IsDiverged);
+    }
+
+    private static IEnumerable<ClusterMember> FindRefusedRejoins(
+        ClusterState state,
+        ClusterTopology topology,
+        DateTimeOffset now
+    ) =>
+        state
+            .Demoted.Where(d => d is { Key.Engine: DatabaseEngine.MySql, Problem.Length: > 0, ApprovalUid: "" })
+            .Where(d => d.IsRebuiltAutomatically() && MayTry(state, d.Key, d.At, now))
+            .Select(d => topology.Members.GetValueOrDefault(d.Key))
+            .OfType<ClusterMember>()
+            .Where(member => RefusedReplicas.CannotRejoin(topology, member));
+
+    // Every manager without the store opens this rebuild. Under one ID, the agent runs each of its steps once.
+    private static string DeriveUid(ClusterState state, InstanceKey key)
+    {
+        var demotion = state.Demoted.FirstOrDefault(demoted => demoted.Key == key);
+        var previous = state.Rebuilds.FirstOrDefault(rebuild => rebuild.Request.Instance == key);
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{key} {demotion?.RecoveryUid} {previous?.Uid}"));
+        return Convert.ToHexStringLower(hash.AsSpan(0, 16));
     }
 
     // An operator who has canceled a rebuild has taken the server over. Each installation keeps a data directory.

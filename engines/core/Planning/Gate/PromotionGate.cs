@@ -103,11 +103,20 @@ public static class PromotionGate
         && AlwaysWaited(primary, outage);
 
     // Members that respond count too, because they may have moved to a successor that this manager does not know of.
+    // A diverged former primary follows no server until it is rebuilt, which needs a writable primary.
     private static IReadOnlyList<InstanceKey> FindNonFollowers(ClusterTopology topology, ClusterMember primary) =>
         [
             .. topology
                 .SiteOf(primary)
                 .Where(member => member.Key != primary.Key && !member.HasDeparted)
+                .Where(member =>
+                    member
+                        is not {
+                            IsLastCheckValid: true,
+                            IsDiverged: true,
+                            Snapshot: { IsReadOnly: true, IsReplica: false }
+                        }
+                )
                 .Where(member => !member.IsLastCheckValid || !topology.IsDescendantOf(member.Key, primary.Key))
                 .Select(member => member.Key),
             .. topology.FindAbsentMembers(),

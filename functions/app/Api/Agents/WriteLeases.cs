@@ -55,7 +55,7 @@ internal sealed class WriteLeases(
                 : await DecideAsync(entry, report.IsSuspended, late, cancellationToken);
 
             // Without the shared store, this manager would not know of another one's failover.
-            return store.DetachedSince is null
+            return store.DetachedSince is null || await IsSeenReplacedAsync(entry, report, terms, cancellationToken)
                 ? terms
                 : Withheld with
                 {
@@ -116,6 +116,30 @@ internal sealed class WriteLeases(
         {
             HasStandbySite = topology.Members.Values.Any(topology.IsAtStandbySite),
         };
+    }
+
+    // A suspended server cannot rejoin, and the store may be waiting for it to acknowledge its successor's commits.
+    private async Task<bool> IsSeenReplacedAsync(
+        DirectoryEntry? entry,
+        AgentReport report,
+        LeaseTerms terms,
+        CancellationToken cancellationToken
+    )
+    {
+        if (entry is null || !report.IsSuspended || terms.Verdict != LeaseVerdict.Replaced)
+        {
+            return false;
+        }
+        var view = await reader.ReadAsync(new ClusterRecord { ClusterId = entry.ClusterId }, cancellationToken);
+        return view is { IsStale: false, State.ActiveRecovery: null }
+            && view.Topology.Primary
+                is {
+                    HoldsProtectedTerm: true,
+                    IsLastCheckValid: true,
+                    IsDemoted: false,
+                    Snapshot.IsReadOnly: false
+                } successor
+            && successor.Key != entry.Key;
     }
 
     private static bool HasOtherWriter(ClusterView view, ClusterMember member) =>

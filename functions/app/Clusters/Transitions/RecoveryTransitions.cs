@@ -1,3 +1,4 @@
+using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.State.Clusters;
@@ -117,6 +118,12 @@ internal static class RecoveryTransitions
                     ?? Demote(plan.OldPrimary, begin.OldPrimaryServerId) with
                     {
                         WasLossless = begin.WasLossless,
+                        WasStale =
+                            state
+                                is {
+                                    Term.IsProtected: true,
+                                    ActiveRecovery: { Code: AnalysisCode.OutdatedPrimary, IsForced: false }
+                                },
                         IsUnfenced = begin.IsUnfenced,
                         FilteredBy = plan.FilteredBy,
                         ProcessStartedAt = state.Work?.Request?.Process?.StartedAt,

@@ -52,7 +52,9 @@ public sealed class RejoinByRebuild(
         var (key, setBack) = (old.Key, engines.For(old.Key).SetBack!);
         var isApproved = demotion.ApprovalUid.Length > 0;
         var hasWaited =
-            demotion.WasProtected || (demotion.WasLossless && await WaitedLastAsync(ticket, old, cancellationToken));
+            demotion.WasProtected
+            || demotion.WasStale
+            || (demotion.WasLossless && await WaitedLastAsync(ticket, old, cancellationToken));
         var isKept = hasWaited ? await KeepsItsCommitsAsync(ticket, successor, demotion, cancellationToken) : false;
         var order = new SetBackOrder(
             isApproved ? demotion.ApprovalUid : ticket.Uid,
@@ -154,6 +156,10 @@ public sealed class RejoinByRebuild(
                                 ? $"{commits} transaction{(commits == 1 ? "" : "s")}"
                                 : "",
                         };
+                    }
+                    if (own.AreExpendable)
+                    {
+                        await EnsureSameProcessAsync(successor, cancellationToken);
                     }
                     order = order with { DiscardsOwn = own.AreExpendable };
                     needsExport = own.Commits != 0;
@@ -265,6 +271,18 @@ public sealed class RejoinByRebuild(
         return isReplaying || standbys.Any(standby => !standby.IsLastCheckValid) ? null : false;
 
         bool HasReachedPromotion(InstanceSnapshot server) => WalSet.Parse(server.ExecutedGtidSet).End >= promotedAt;
+    }
+
+    // A successor that was restored in the meantime refuses this server too, which may then have its lost commits.
+    private async Task EnsureSameProcessAsync(InstanceSnapshot successor, CancellationToken cancellationToken)
+    {
+        var outcome = await engines
+            .For(successor.Key)
+            .ProbeAsync(successor.Key, ProbeTimeouts.Patient, cancellationToken);
+        if (outcome.Snapshot is not { IsSuperReadOnly: false } now || now.HasRestartedSince(successor))
+        {
+            throw new InstanceOperationException($"{successor.Key} has failed or restarted during the rejoin.");
+        }
     }
 
     // A fenced openGauss shows no settings, and its stored snapshot keeps those that it had as a primary.

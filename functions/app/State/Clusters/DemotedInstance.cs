@@ -109,8 +109,11 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>An operator promoted a standby site in place of its own, and accepted the loss of what only it has.</summary>
     public bool LostItsSite { get; init; }
 
+    /// <summary>A protected cluster replaced it automatically, because it had returned with older data than its replicas.</summary>
+    public bool WasStale { get; init; }
+
     /// <summary>Whether its own transactions are exported and its data is replaced without a further decision.</summary>
-    public bool IsRebuiltAutomatically() => WasProtected || LostItsSite;
+    public bool IsRebuiltAutomatically() => WasProtected || WasStale || LostItsSite;
 
     /// <summary>A rebuild was started. Outside a protected cluster, no automatic one follows.</summary>
     public bool WasRebuildTried { get; init; }
