@@ -187,10 +187,25 @@ internal sealed class LeaseGuard(
         else if (instance.Answers || instance.WalEnd is not null)
         {
             _readerPid = server.Pid;
+            await ForgetWitnessesOfReplicaAsync(instance, cancellationToken);
         }
         else if (lease.IsGranted)
         {
             _readerPid = 0;
+        }
+    }
+
+    // Its former witnesses would suspend it right after its next promotion. Managers without their store cannot disown it.
+    private async Task ForgetWitnessesOfReplicaAsync(Instance instance, CancellationToken cancellationToken)
+    {
+        if (
+            instance.Answers
+            && !lease.IsGranted
+            && lease.Confirmations == 0
+            && (await database.ReadSourceAsync(cancellationToken)).IsConnected
+        )
+        {
+            lease.Change(state => state.IsSuspended || state.AwaitsManager ? state : state with { Witnesses = [] });
         }
     }
 
