@@ -15,7 +15,6 @@ public static class DiscardedRelayLog
     {
         if (
             now.GtidKind == GtidKind.None
-            || now.Key.Engine == DatabaseEngine.OpenGauss
             || now.Replication is not { IsConnected: false } channel
             || before.Snapshot.Replication is not { } earlier
             || earlier.Source != channel.Source

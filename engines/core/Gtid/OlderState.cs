@@ -162,6 +162,12 @@ public static class OlderState
                 || (primary.LostAtRestart.Length > 0 && MayHaveStartedBefore(r.Snapshot, primary.Snapshot))
             );
 
+    /// <summary>Whether an openGauss primary's snapshot lists the standbys of an earlier process, because it has had none since.</summary>
+    public static bool AwaitsFormerStandbys(InstanceSnapshot primary) =>
+        primary
+            is { Key.Engine: DatabaseEngine.OpenGauss, Replicas: [_, ..], ReplicationClients: [] }
+                or { Condition.State: ServerState.Fenced };
+
     /// <summary>Whether a replica that answers can give back what a primary with an older state lacks.</summary>
     public static bool IsHeir(ClusterMember primary, ClusterMember replica) =>
         replica.IsLastCheckValid

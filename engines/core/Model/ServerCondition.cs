@@ -21,6 +21,9 @@ public sealed record ServerCondition
     /// <summary>A standby that a primary has refused because of its WAL, which may be ahead as well as diverged.</summary>
     public bool IsRefused { get; init; }
 
+    /// <summary>How much WAL a fenced server has while its rejoin runs it as a standby; otherwise null.</summary>
+    public long? RejoiningAt { get; init; }
+
     /// <summary>Who else decides over the roles of its cluster, so that it is observed only; empty for nobody.</summary>
     public string ManagedBy { get; init; } = "";
 }

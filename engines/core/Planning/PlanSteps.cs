@@ -268,5 +268,10 @@ static class PlanSteps
         context.IsInTree(member)
             ? context.IsDirect(member)
             : member.Key != context.Old.Key
-                && member is { Key.Engine: DatabaseEngine.OpenGauss, IsDemoted: true, Snapshot.IsReplica: true };
+                && member
+                    is {
+                        Key.Engine: DatabaseEngine.OpenGauss,
+                        IsDemoted: true,
+                        Snapshot: { IsReplica: true } or { Condition.RejoiningAt: not null }
+                    };
 }

@@ -87,6 +87,12 @@ internal sealed class SnapshotBuilder(
                     + (instance.LoginProblem.Length > 0 ? $". {AgentStatus.Clean(instance.LoginProblem)}" : ""),
                 Timeline = instance.Timeline,
                 IsRefused = AgentStatus.IsRefused(instance),
+                RejoiningAt =
+                    instance is { Fenced: true, Answers: true, HalfBuilt: false }
+                    && AgentStatus.IsStandby(instance)
+                    && Received > 0
+                        ? (long)Received
+                        : null,
                 IsCascade = instance.Role == Role.CascadeStandby,
                 ManagedBy = AgentStatus.ManagerOf(instance),
             },

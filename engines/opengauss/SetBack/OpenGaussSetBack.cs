@@ -116,7 +116,7 @@ internal sealed class OpenGaussSetBack(
                 now => look.Follows(key, now, source),
                 options.FollowTimeout,
                 cancellationToken,
-                now => FollowsAnother(key, now, source)
+                now => FollowsAnother(key, now, source) || IsLockedOut(now)
             )
         )
         {
@@ -136,6 +136,9 @@ internal sealed class OpenGaussSetBack(
     /// <inheritdoc/>
     /// <remarks>One that is fenced may run as a standby to see whether it follows; it is not one yet.</remarks>
     protected override bool IsStandby(Instance instance) => AgentStatus.IsStandby(instance) && !instance.Fenced;
+
+    // Only a newer failover does that to a rejoining server, whose rejoin then has to begin again.
+    private static bool IsLockedOut(Instance instance) => instance.ConnectionMode == ConnectionMode.ConnectionProhibit;
 
     // A standby takes whichever primary answers, so a newer failover can have given it another.
     private bool FollowsAnother(InstanceKey key, Instance instance, InstanceKey source) =>
@@ -196,6 +199,7 @@ internal sealed class OpenGaussSetBack(
             instance =>
                 AgentStatus.IsRefused(instance)
                 || instance.Process is not { Alive: true }
+                || IsLockedOut(instance)
                 || FollowsAnother(key, instance, source)
         );
     }

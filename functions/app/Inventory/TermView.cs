@@ -8,31 +8,39 @@ namespace Ham4Db.Functions.Inventory;
 /// <summary>Completes a primary's snapshot with what its term says, where no probe has seen it accept writes. Pure.</summary>
 internal static class TermView
 {
+    /// <summary>Whether a member is the primary, and has not been probed since its promotion ended.</summary>
+    public static bool PredatesPromotion(ClusterMember member, ClusterState state) =>
+        state.Term is { } term && term.Key == member.Key && !term.Precedes(member);
+
     /// <summary>A new primary that dies before its first probe is a dead primary, and not a replica of the old one.</summary>
     public static InstanceSnapshot Promoted(ClusterMember member, ClusterState state)
     {
         var snapshot = member.Snapshot;
-        if (state.Term is not { } term || term.Key != snapshot.Key || term.Precedes(member))
+        if (state.Term is not { } term || !PredatesPromotion(member, state))
         {
             return snapshot;
         }
 
         // Its successor is to wait for replicas as it was made to.
-        var semiSync =
-            FindPlan(state, snapshot.Key) is { UsesSemiSync: true } plan
-            && plan.Commits?.Outcome != CommitOutcome.Degraded
-                ? snapshot.SemiSync with
-                {
-                    SourceEnabled = true,
-                    WaitForReplicaCount = plan.SemiSyncWaitCount ?? snapshot.SemiSync.WaitForReplicaCount,
-                }
-                : snapshot.SemiSync;
+        // A later recovery replaces the plan, but a protected term implies the same.
+        var plan = FindPlan(state, snapshot.Key);
+        var waits = plan is null
+            ? term.IsProtected && state.Desired.Durability.Acknowledgers > 0
+            : plan is { UsesSemiSync: true, Commits: not { Outcome: CommitOutcome.Degraded } };
+        var semiSync = waits
+            ? snapshot.SemiSync with
+            {
+                SourceEnabled = true,
+                WaitForReplicaCount = plan?.SemiSyncWaitCount ?? snapshot.SemiSync.WaitForReplicaCount,
+            }
+            : snapshot.SemiSync;
         return snapshot with
         {
             Replication = null,
             IsReadOnly = false,
             SemiSync = semiSync,
             ExecutedGtidSet = AddInherited(snapshot, term),
+            Replicas = snapshot.Key.Engine == DatabaseEngine.OpenGauss ? FindMoved(state, snapshot) : snapshot.Replicas,
         };
     }
 
@@ -196,19 +204,28 @@ internal static class TermView
         && state.Desired.Find(member.Key) is { WasDemoted: true }
         && state.Demoted.All(demoted => demoted.Key != member.Key);
 
+    // Only the standbys that it had can show that an openGauss primary has restarted with stale data.
+    private static List<InstanceKey> FindMoved(ClusterState state, InstanceSnapshot successor) =>
+        [
+            .. state
+                .Demoted.Where(demoted => demoted.Successor == successor.Key)
+                .SelectMany(demoted => demoted.Moved)
+                .Union(successor.Replicas)
+                .Where(key => key != successor.Key),
+        ];
+
     private static RecoveryPlan? FindPlan(ClusterState state, InstanceKey successor) =>
         state.LastRecovery is { } last && last.Successor == successor ? last.Plan : null;
 
     // A resumed switchover has not recorded its final position. Its old primary has everything, and may have rejoined.
     private static bool IsInheritanceKnown(ClusterState state, Term term) =>
-        FindPlan(state, term.Key) is { UsesSemiSync: true } plan
-        && (
-            term.Inherited.Length > 0
-            || (
-                plan.Kind == RecoveryKind.PlannedTakeover
-                && state.Demoted.All(demoted => demoted.Key != plan.OldPrimary)
-            )
-        );
+        FindPlan(state, term.Key) switch
+        {
+            { UsesSemiSync: false } => false,
+            _ when term.Inherited.Length > 0 => true,
+            { Kind: RecoveryKind.PlannedTakeover } plan => state.Demoted.All(demoted => demoted.Key != plan.OldPrimary),
+            _ => false,
+        };
 
     private static string AddInherited(InstanceSnapshot snapshot, Term term) =>
         term is { IsProtected: true, Inherited.Length: > 0 }

@@ -135,6 +135,11 @@ public sealed class TopologyReader(
             before = before with
             {
                 Snapshot = TermView.Promoted(before, state),
+                // It has made up for an earlier loss as a replica, unless it has restarted again since its promotion.
+                LostAtRestart =
+                    TermView.PredatesPromotion(before, state) && seen.StartedAt == state.Term!.Process
+                        ? ""
+                        : before.LostAtRestart,
                 RestartedReadOnly = before.RestartedReadOnly || state.Term?.OwesWritesTo(seen) == true,
                 BeforeReverting = state.Term?.IsRevertedBy(seen) == true ? before.BeforeReverting ?? before : null,
             };
@@ -158,9 +163,11 @@ public sealed class TopologyReader(
                     UsesPseudoGtid = snapshot.UsesPseudoGtid || member.Snapshot.UsesPseudoGtid,
                     ScheduledEvents = KnownEvent.Merge(member.Snapshot.ScheduledEvents, snapshot.ScheduledEvents),
                     ServerNumber = OwnNumber(member.Snapshot, snapshot),
-                    Replicas = IsFencedPrimary(member.Snapshot, snapshot)
-                        ? [.. member.Snapshot.Replicas.Union(snapshot.Replicas)]
-                        : snapshot.Replicas,
+                    Replicas =
+                        IsFencedPrimary(member.Snapshot, snapshot)
+                        || HasNoStandbySinceRestart(member.Snapshot, snapshot)
+                            ? [.. member.Snapshot.Replicas.Union(snapshot.Replicas)]
+                            : snapshot.Replicas,
                     SemiSync =
                         IsFencedPrimary(member.Snapshot, snapshot) && !snapshot.SemiSync.SourceEnabled
                             ? member.Snapshot.SemiSync
@@ -334,6 +341,9 @@ public sealed class TopologyReader(
         {
             Snapshot = TermView.Granted(member, members, state),
             IsRebuilding = isRebuilding,
+            // The promotion has given it its durability, whatever was suspected while it was still a candidate.
+            RanUnseen =
+                member.RanUnseen && !(state.Term is { IsProtected: true } && TermView.PredatesPromotion(member, state)),
             IsRebuildAutomatic = isRebuilding && state.IsRebuilding(member.Key, RecoveryRequest.AutomaticActor),
             IsDonor = state.IsDonor(member.Key),
             HoldsTerm = state.Term?.Key == member.Key,
@@ -362,4 +372,10 @@ public sealed class TopologyReader(
     // A refused connection proves that a server is down only for as long as its host keeps refusing.
     private static bool MayHaveRestarted(ClusterMember member) =>
         member is { IsLastCheckValid: false, IsSilent: true, IsKnownDown: false, Snapshot.IsReadOnly: false };
+
+    // Only the standbys that it had before can show that an openGauss primary has restarted with stale data.
+    private static bool HasNoStandbySinceRestart(InstanceSnapshot before, InstanceSnapshot now) =>
+        now is { Key.Engine: DatabaseEngine.OpenGauss, Replication: null, Replicas: [] }
+        && before.Replication is null
+        && (now.HasRestartedSince(before) || OlderState.AwaitsFormerStandbys(before));
 }

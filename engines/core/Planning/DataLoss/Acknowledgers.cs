@@ -134,12 +134,17 @@ sealed class Acknowledgers
         (_old.HoldsProtectedTerm || _old.IsSilent) && !(member.DownSince <= _primary.SeenAt + ProbeRound);
 
     // Its last probe may predate its rejoin or its move to this primary. A rejoining openGauss server acknowledges
-    // commits while it is still fenced, and shows no position.
+    // commits while it is still fenced, and shows its position only while it runs.
     bool MayHaveJoined(ClusterMember member) =>
         _old.HoldsProtectedTerm
         && !member.HasDeparted
-        && (!member.IsLastCheckValid || member.IsKeptDown())
+        && (!member.IsLastCheckValid || (member.IsKeptDown() && !HasNothingMore(member)))
         && MayHaveReturned(member);
+
+    // The failover locks such a standby out like any other, and then compares it again.
+    bool HasNothingMore(ClusterMember rejoining) =>
+        rejoining is { IsLastCheckValid: true, Snapshot.Condition.RejoiningAt: { } position }
+        && _direct.Any(member => member.IsLastCheckValid && member.Snapshot.Replication?.Read.Position >= position);
 
     bool IsWaitedFor(ClusterMember member) =>
         NamesStandbys
@@ -190,7 +195,10 @@ sealed class Acknowledgers
             .Concat(Clients.SelectMany(Identify))
             .DistinctBy(member => member.Key)
             .Count(member => member.IsLastCheckValid ? WasAcknowledging(member) : silent.Contains(member));
-        var others = Math.Max(0, _primary.SemiSync.ConnectedReplicas - accounted);
+        var rejoining = _strays.Count(member =>
+            HasNothingMore(member) && Clients.Any(client => client.Address == member.Key)
+        );
+        var others = Math.Max(0, _primary.SemiSync.ConnectedReplicas - accounted - rejoining);
         return Enumerable.Repeat("an unidentified replication client", others);
     }
 }

@@ -45,9 +45,12 @@ static class StarvedPrimary
 
     static bool IsStarved(FailoverContext context) =>
         context is { Kind: RecoveryKind.DeadPrimary, Old.HoldsProtectedTerm: true }
-        && context.Old.Snapshot.SemiSync
-            is { SourceActive: true, GoesOnAlone: false }
-                and ({ ConnectedReplicas: 0 } or { WaitingCommit: not null })
+        && context.Old.Snapshot.SemiSync is { SourceActive: true, GoesOnAlone: false } semiSync
+        // openGauss does not report its waiting commits, so it may always have had some.
+        && (
+            semiSync is { ConnectedReplicas: 0 } or { WaitingCommit: not null }
+            || context.Old.Key.Engine == DatabaseEngine.OpenGauss
+        )
         && LossEstimate.WhyUncertain(context) is null;
 
     // The replica that acknowledged the last commit may have starved the primary by crashing.
