@@ -102,14 +102,14 @@ public sealed class ProtectionTests
     {
         // Probes read these only once a minute.
         IReadOnlyList<string> durable = ["sync-binlog=1", "innodb-flush-log-at-trx-commit=1"];
-        IReadOnlyList<string> settings =
+        IReadOnlyList<string> serverSettings =
             flavor == ServerFlavor.MySql ? [.. durable, "plugin-load-add=mysql_clone.so"] : durable;
         await using var topology = await Topology.StartAsync(
             new()
             {
                 Flavor = flavor,
                 Layout = Three,
-                ExtraSettings = Enumerable.Range(0, 3).ToDictionary(server => server, _ => settings),
+                ExtraSettings = Enumerable.Range(0, 3).ToDictionary(server => server, _ => serverSettings),
             },
             Token
         );
