@@ -29,6 +29,7 @@ internal sealed class LeaseGuard(
     private readonly Lock _signals = new();
     private StoredLease _saved = lease.State;
     private volatile int _readerPid;
+    private volatile bool _isRetiring;
     private string _problem = "";
     private string _unreached = "";
 
@@ -166,7 +167,8 @@ internal sealed class LeaseGuard(
 
     private async Task ObserveAsync(CancellationToken cancellationToken)
     {
-        if (!lease.IsRequired || Server is not { Alive: true, State: not "T" } server)
+        // The read-only process that replaces a retired one must not be taken for a writer: nothing would resume it.
+        if (!lease.IsRequired || _isRetiring || Server is not { Alive: true, State: not "T" } server)
         {
             return;
         }
@@ -275,16 +277,32 @@ internal sealed class LeaseGuard(
     // The server must never run again as it is, because it would acknowledge the commits that wait in its sockets.
     private async Task RetireAsync(CancellationToken cancellationToken)
     {
-        var server = Server;
-        if (server.State == "T" || MayWrite(server))
+        _isRetiring = true;
+        try
         {
-            Log.Retired(logger);
-            if (database is { CanFence: true, CanDemote: false })
-            {
-                desk.SetFence("it was replaced while it was cut off");
-            }
-            await database.RetireAsync(Progress, cancellationToken);
+            await StopWriterAsync(cancellationToken);
+            lease.Change(state => state with { Witnesses = [], IsSuspended = false });
         }
-        lease.Change(state => state with { Witnesses = [], IsSuspended = false });
+        finally
+        {
+            _isRetiring = false;
+        }
+    }
+
+    private async Task StopWriterAsync(CancellationToken cancellationToken)
+    {
+        var server = Server;
+        if (server.State != "T" && !MayWrite(server))
+        {
+            return;
+        }
+
+        Log.Retired(logger);
+        if (database is { CanFence: true, CanDemote: false })
+        {
+            desk.SetFence("it was replaced while it was cut off");
+        }
+
+        await database.RetireAsync(Progress, cancellationToken);
     }
 }
