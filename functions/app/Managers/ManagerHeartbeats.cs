@@ -197,10 +197,18 @@ public sealed class ManagerHeartbeats(
         }
     }
 
-    private bool IsLiving(Seen seen) => time.GetElapsedTime(seen.Since) < Silence;
+    /// <summary>
+    /// The row of a manager's previous process looks alive for a few seconds, and again whenever the store returns.
+    /// Both processes have used the same clock.
+    /// </summary>
+    internal static int CountWithoutPredecessors(IReadOnlyList<ManagerRecord> living) =>
+        living.Count(manager =>
+            !living.Any(other =>
+                other.Name != manager.Name && other.Address == manager.Address && manager.At < other.StartedAt
+            )
+        );
 
-    // The row of this manager's previous process looks alive for a few seconds. Both have used the same clock.
-    private bool IsPredecessor(ManagerRecord manager) => manager.Address == self.Address && manager.At < _started;
+    private bool IsLiving(Seen seen) => time.GetElapsedTime(seen.Since) < Silence;
 
     private async Task BeatAsync(CancellationToken cancellationToken)
     {
@@ -215,7 +223,7 @@ public sealed class ManagerHeartbeats(
                 return;
             }
             Take(found, began, without);
-            CountWithStore = without is null ? Living.Count(manager => !IsPredecessor(manager)) : CountWithStore;
+            CountWithStore = without is null ? CountWithoutPredecessors(Living) : CountWithStore;
             suspicions.BeginChecking(Living.Where(manager => manager.Name != Name), cancellationToken);
             foreach (var gone in found.Where(manager => IsForgotten(manager.Name)))
             {

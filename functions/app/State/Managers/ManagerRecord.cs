@@ -4,7 +4,7 @@ namespace Ham4Db.Functions.State.Managers;
 /// <param name="Name">Its name: no other one has it, and none had it before.</param>
 /// <param name="Address">Where it serves.</param>
 /// <param name="Beat">Increases with each heartbeat. Other managers watch whether it changes, so no clocks are compared.</param>
-/// <param name="At">When it gave the last one (UTC, by its clock): to be shown, and compared with nothing.</param>
+/// <param name="At">When it gave the last one (UTC, by its clock): compared only with times from the same address.</param>
 public sealed record ManagerRecord(string Name, string Address, long Beat, DateTimeOffset At)
 {
     /// <summary>When it started (UTC, by its clock).</summary>
