@@ -118,7 +118,8 @@ internal sealed class WriteLeases(
         };
     }
 
-    // A suspended server cannot rejoin, and the store may be waiting for it to acknowledge its successor's commits.
+    // A suspended server cannot rejoin, and the store may be waiting for it to acknowledge its successor's commits, or
+    // to complete the majority that replaces a failed successor.
     private async Task<bool> IsSeenReplacedAsync(
         DirectoryEntry? entry,
         AgentReport report,
@@ -132,13 +133,7 @@ internal sealed class WriteLeases(
         }
         var view = await reader.ReadAsync(new ClusterRecord { ClusterId = entry.ClusterId }, cancellationToken);
         return view is { IsStale: false, State.ActiveRecovery: null }
-            && view.Topology.Primary
-                is {
-                    HoldsProtectedTerm: true,
-                    IsLastCheckValid: true,
-                    IsDemoted: false,
-                    Snapshot.IsReadOnly: false
-                } successor
+            && view.Topology.Primary is { HoldsProtectedTerm: true, IsDemoted: false } successor
             && successor.Key != entry.Key;
     }
 
