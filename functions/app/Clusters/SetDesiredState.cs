@@ -33,7 +33,7 @@ public sealed record SetDesiredState(DesiredState Desired, long Epoch)
         {
             Desired = Desired with { Revision = Desired.Revision + 1 },
             Epoch = Math.Max(state.Epoch, AgentEpoch),
-            Term = RaiseFloor(Term ?? state.Term, state),
+            Term = RaiseFloor(FindTerm(state), state),
             Demoted = [.. state.Demoted.UnionBy(Strays, demoted => demoted.Key)],
             Unsettled = Term is null || Term.Key == state.Term?.Key ? state.Unsettled : null,
         };
@@ -43,6 +43,17 @@ public sealed record SetDesiredState(DesiredState Desired, long Epoch)
         state is { ActiveRecovery: null, ActiveOperation: null }
         && state.Epoch == Epoch
         && state.Desired.Revision == Desired.Revision;
+
+    // Agents rank terms by their promotion. Without its epoch, the manager that finished it would ignore later changes.
+    private Term? FindTerm(ClusterState state) =>
+        Term is { Epoch: 0 }
+        && state.FindUnsettled()?.Recovery is { } promotion
+        && promotion.Plan?.Candidate == Term.Key
+            ? Term with
+            {
+                Epoch = promotion.Epoch,
+            }
+            : Term ?? state.Term;
 
     // A replica that stops being an acknowledger may have the only other copy of anything that was logged until now.
     private Term? RaiseFloor(Term? term, ClusterState state)

@@ -141,7 +141,7 @@ public static class SharedStorage
 
     /// <summary>
     /// A write can time out and still reach the store, and so can a merge. The store then shows work as running that its
-    /// manager has since ended in its copy.
+    /// manager has since ended in its copy, or that a later promotion has superseded.
     /// </summary>
     private static ClusterState DropEndedWork(ClusterState merged, MergedRow row, string manager)
     {
@@ -163,7 +163,14 @@ public static class SharedStorage
         var isOwn =
             merged.Work?.Manager == manager
             && (active.Plan is null || ours.RecentRecoveries.Any(recent => recent.Uid == active.Uid));
-        return isEnded || isOwn ? merged with { ActiveRecovery = ours.ActiveRecovery, Work = ours.Work } : merged;
+        var isSuperseded = active.Kind.ChangesPrimary() && active.Epoch < ours.Term?.Epoch;
+        return isEnded || isOwn || isSuperseded
+            ? merged with
+            {
+                ActiveRecovery = ours.ActiveRecovery,
+                Work = ours.Work,
+            }
+            : merged;
     }
 
     private static string Settle(string table, MergedRow row, string manager) =>

@@ -45,7 +45,7 @@ public static class TermCopy
     /// </summary>
     public static bool HasUnknownChange(ClusterState copy, ClusterState state) =>
         PromotionOf(copy) > PromotionOf(state)
-        || (PromotionOf(copy) == PromotionOf(state) && FindOpenChange(copy) is { } change && !Knows(state, change));
+        || (FindOpenChange(copy) is { } change && IsOfSameTerm(copy, state, change) && !Knows(state, change));
 
     /// <summary>Whether such a change may have promoted a server. The agents get its plan before it does.</summary>
     public static bool HasUnknownPromotion(ClusterState copy, ClusterState state) =>
@@ -127,6 +127,11 @@ public static class TermCopy
 
     private static RecoveryRecord? FindOpenChange(ClusterState state) =>
         FindChange(state) ?? state.FindUnsettled()?.Recovery;
+
+    // A manager that has only observed the present primary does not know the epoch of its promotion.
+    private static bool IsOfSameTerm(ClusterState copy, ClusterState state, RecoveryRecord change) =>
+        PromotionOf(copy) == PromotionOf(state)
+        || (copy.Term?.Key == state.Term?.Key && change.Epoch > PromotionOf(state));
 
     private static bool IsSameStage(ClusterState one, ClusterState other) =>
         PromotionOf(one) == PromotionOf(other)
