@@ -90,6 +90,7 @@ internal sealed partial class MySqlSession
             var suspects = await watch.FindAsync(limit, isStrict || _wereWritersInterrupted, cancellationToken);
             if (suspects is not null)
             {
+                await EnsureStillReadOnlyAsync(cancellationToken);
                 throw new InstanceOperationException(
                     $"A privileged account keeps writing on {Key} in read-only mode. These accounts were active: {string.Join(", ", suspects)}. Stop that client, or revoke its READ_ONLY ADMIN or SUPER privilege."
                 );
@@ -98,6 +99,20 @@ internal sealed partial class MySqlSession
         catch (MySqlException exception)
         {
             throw Refused("listing its clients", exception);
+        }
+    }
+
+    // The agent reopens the primary of a manager that hangs, and ordinary clients must not be blamed for that.
+    private async Task EnsureStillReadOnlyAsync(CancellationToken cancellationToken)
+    {
+        var answer = await connection.ExecuteAsync(
+            "SELECT @@global.read_only",
+            options.OperationTimeout,
+            cancellationToken
+        );
+        if (answer.Tables[0].At(0, 0) is "0" or "OFF")
+        {
+            throw new InstanceOperationException($"{Key} was made writable again before the switchover could finish.");
         }
     }
 
