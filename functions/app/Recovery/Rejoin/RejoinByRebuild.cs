@@ -231,7 +231,7 @@ public sealed class RejoinByRebuild(
     // commits. A standby that has followed it since the failover could not stream from a restored one. In a
     // protected cluster any standby counts, because a restored primary is fenced. One that is as old can follow it
     // sooner, and the former primary's commits then remain only in its exported WAL.
-    // The result is null if only a standby that does not respond, or that is still replaying, could prove it.
+    // The result is null if only a standby that is silent, reconnecting or still replaying could prove it.
     private async Task<bool?> KeepsItsCommitsAsync(
         EpochTicket ticket,
         InstanceSnapshot successor,
@@ -267,8 +267,7 @@ public sealed class RejoinByRebuild(
             return true;
         }
 
-        var isReplaying = witnesses.Count > 0 && HasReachedPromotion(successor);
-        return isReplaying || standbys.Any(standby => !standby.IsLastCheckValid) ? null : false;
+        return HasReachedPromotion(successor) || standbys.Any(standby => !standby.IsLastCheckValid) ? null : false;
 
         bool HasReachedPromotion(InstanceSnapshot server) => WalSet.Parse(server.ExecutedGtidSet).End >= promotedAt;
     }
