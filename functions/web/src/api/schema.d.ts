@@ -441,7 +441,7 @@ export interface components {
             lastReplicationTls?: components["schemas"]["ReplicationTls"] | null;
             /** @description A failover took its role away; it must not be writable until it has rejoined. */
             isDemoted?: boolean;
-            /** @description It is demoted, nobody has seen it read-only since, and it is not known to be down. */
+            /** @description It is demoted, no probe has seen it read-only since, and it is not known to be down. */
             isUnfenced?: boolean;
             /** @description An operator took it out of the cluster while the primary kept working, so it is no rival of a primary. */
             hasDeparted?: boolean;
@@ -572,7 +572,7 @@ export interface components {
              * @description When the latest round of probes ended (UTC); null before the first.
              */
             probedAt: null | string;
-            /** @description Nobody has probed it for several polling periods: all of this is how it was then. */
+            /** @description No manager has probed it for several polling periods, so all of this may be outdated. */
             isStale: boolean;
             /** @description What would keep a failover from starting automatically now; null for nothing. */
             failoverHold: components["schemas"]["HoldView"] | null;
@@ -722,17 +722,17 @@ export interface components {
             promotedAtXid?: null | number;
             /** @description Transactions that it has and the new primary lacks; null while unknown, empty for none. */
             errantGtidSet?: null | string;
-            /** @description Whose replication filters left out rows that the new primary lacks for that and this one may have; null for nobody. */
+            /** @description The replica whose filters omitted rows that the new primary lacks and this server may have; null for none. */
             filteredBy?: components["schemas"]["InstanceKey"] | null;
             /** @description Without GTIDs, in words what it has in its binary log and the new primary lacks; empty for nothing and while unknown. */
             ownLog?: string;
             /** @description Why it has not rejoined; empty while nothing was tried. */
             problem?: string;
-            /** @description It passed on every transaction before it acknowledged it: what it alone has from before its end, nobody was told of. As far as its settings say; a session may ask for less. */
+            /** @description By its settings, it replicated every transaction before confirming it, so no client saw its unreplicated ones succeed. A session can override those settings. */
             wasLossless?: boolean;
             /** @description It was stopped to be set back, and that is gone on with though it does not answer. */
             isBegun?: boolean;
-            /** @description It is not set back by itself: a person has to see what would be discarded, and to ask for it. */
+            /** @description It is not rewound automatically. An operator must review what would be discarded, and request it. */
             awaitsDecision?: boolean;
             /** @description The decision of a person to set it back whatever it alone has; empty for none. */
             approvalUid?: string;
@@ -744,7 +744,7 @@ export interface components {
             successor?: components["schemas"]["InstanceKey"] | null;
             /** @description The successor and the replicas that were moved to it; empty until the promotion has completed. */
             moved?: unknown[];
-            /** @description It could not be fenced when it was demoted, and nobody has seen it read-only since. */
+            /** @description It could not be fenced when it was demoted, and no probe has seen it read-only since. */
             isUnfenced?: boolean;
             /** @description The manager's clock at the demotion; null in rows of releases that did not record it. */
             clock?: components["schemas"]["ClockMark"] | null;
@@ -754,6 +754,8 @@ export interface components {
             wasProtected?: boolean;
             /** @description An operator promoted a standby site in place of its own, and accepted the loss of what only it has. */
             lostItsSite?: boolean;
+            /** @description A protected cluster replaced it automatically, because it had returned with older data than its replicas. */
+            wasStale?: boolean;
             /** @description A rebuild was started. Outside a protected cluster, no automatic one follows. */
             wasRebuildTried?: boolean;
             /** @description Its failover gave way to it, promoted no replica, and then found its data stale. */
@@ -2261,13 +2263,13 @@ export interface components {
         };
         /** @description A process that probes. */
         ProberView: {
-            /** @description Its machine; empty for clusters that nobody has probed yet. */
+            /** @description Its machine; empty for clusters that have not been probed yet. */
             process: string;
             /** @description Clusters that it probed last. */
             clusters: number;
             /** @description Their instances. */
             instances: number;
-            /** @description Age of the probes of the one of them that was probed longest ago; null where nobody has yet. */
+            /** @description The age of the oldest probe among its clusters; null if none was probed yet. */
             oldestSeconds: null | number;
         };
         /** @description How far something has come. */
@@ -2291,7 +2293,7 @@ export interface components {
             /** @description What to do about it on this engine. */
             remedy: string;
             /** @description The servers that it concerns; empty if it concerns the cluster or the manager. */
-            servers: components["schemas"]["InstanceKey"][];
+            servers: unknown[];
         };
         /** @description A queue. */
         QueueView: {
@@ -2435,9 +2437,9 @@ export interface components {
             clusterId: string;
             /** @description Settings of the old and the new primary that can lose rows, or keep a failover from happening. */
             risks?: components["schemas"]["InstanceRisk"][];
-            /** @description Who is ready to take over if the candidate keeps everybody waiting; null for nobody. */
+            /** @description The replica to promote instead if the candidate takes too long; null for none. */
             alternative?: components["schemas"]["InstanceKey"] | null;
-            /** @description Whose replication filters left out rows that the new primary lacks for that, though it counts the transactions as done; null for nobody. */
+            /** @description The replica whose filters omitted rows that the new primary therefore lacks, although it has their GTIDs; null for none. */
             filteredBy?: components["schemas"]["InstanceKey"] | null;
             /** @description The instance that it is about: the primary that loses its role, the source that is lost, or the primary whose settings change. */
             oldPrimary: components["schemas"]["InstanceKey"];
@@ -2511,7 +2513,7 @@ export interface components {
             usesSuperReadOnly?: boolean;
             /** @description Check that replication filters of source and replica agree. */
             verifyReplicationFilters?: boolean;
-            /** @description A lost co-primary is replaced by the other one or by nobody. */
+            /** @description Only the other co-primary may replace a lost co-primary. */
             coPrimaryMustPromoteOther?: boolean;
             /** @description Replicas that are left behind are detached from their lost source. */
             detachLostReplicas?: boolean;
@@ -2573,7 +2575,7 @@ export interface components {
             status?: components["schemas"]["RecoveryStatus"];
             /** @description How it ended. Unlike Status, this tells a full success from a degraded one. */
             result?: components["schemas"]["RecoveryResult"];
-            /** @description Nobody is promoted, and what was begun is undone. */
+            /** @description No server is promoted, and the steps so far are undone. */
             isBeingUndone?: boolean;
             /** @description The plan that was executed, or the one that says why nothing was. */
             plan?: components["schemas"]["RecoveryPlan"] | null;
@@ -2581,7 +2583,7 @@ export interface components {
             lostReplicas?: unknown[];
             /** @description What went wrong, a sentence each. */
             errors?: string[];
-            /** @description Who acknowledged it; null while nobody has. */
+            /** @description The acknowledgment; null until an operator gives one. */
             acknowledgement?: components["schemas"]["Acknowledgement"] | null;
             /** @description It was left open, and ended by the recovery that followed it. */
             isAbandoned?: boolean;
@@ -2911,6 +2913,8 @@ export interface components {
             isCascade?: boolean;
             /** @description A standby that a primary has refused because of its WAL, which may be ahead as well as diverged. */
             isRefused?: boolean;
+            /** @description How much WAL a fenced server has while its rejoin runs it as a standby; otherwise null. */
+            rejoiningAt?: null | number;
             /** @description Who else decides over the roles of its cluster, so that it is observed only; empty for nobody. */
             managedBy?: string;
         };
