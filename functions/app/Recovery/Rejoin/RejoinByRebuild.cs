@@ -26,6 +26,9 @@ public sealed class RejoinByRebuild(
 {
     private const int MostFailures = 5;
 
+    // Long enough for a standby to reconnect, or for a probe to find that it is refused.
+    private static readonly TimeSpan ProofWait = TimeSpan.FromSeconds(15);
+
     /// <summary>The step that stops it.</summary>
     public const string Stop = "stop-old-primary";
 
@@ -134,6 +137,11 @@ public sealed class RejoinByRebuild(
                 isBegun = true;
                 if (!isApproved)
                 {
+                    if (hasWaited && isKept != true)
+                    {
+                        await EnsureNoProofIsDueAsync(ticket, key, successor, cancellationToken);
+                    }
+
                     var own = await setBack.ReadOwnAsync(old, successor, order, cancellationToken);
                     if (!IsSafe(own, demotion))
                     {
@@ -270,6 +278,32 @@ public sealed class RejoinByRebuild(
         return HasReachedPromotion(successor) || standbys.Any(standby => !standby.IsLastCheckValid) ? null : false;
 
         bool HasReachedPromotion(InstanceSnapshot server) => WalSet.Parse(server.ExecutedGtidSet).End >= promotedAt;
+    }
+
+    // This server could acknowledge the commits of a restored successor before another standby exposes the restore.
+    private async Task EnsureNoProofIsDueAsync(
+        EpochTicket ticket,
+        InstanceKey key,
+        InstanceSnapshot successor,
+        CancellationToken cancellationToken
+    )
+    {
+        if (successor.SeenAt - successor.FindStart() > ProofWait)
+        {
+            return;
+        }
+
+        var topology = await reader.ProbeAsync(ticket.ClusterId, ProbeTimeouts.Patient, dead: key, cancellationToken);
+        if (
+            topology
+                .ReplicasOf(successor.Key)
+                .Any(standby => standby is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: false })
+        )
+        {
+            throw new InstanceOperationException(
+                $"{successor.Key} has just restarted, and a standby has not reconnected yet."
+            );
+        }
     }
 
     // A successor that was restored in the meantime refuses this server too, which may then have its lost commits.
