@@ -2293,7 +2293,7 @@ export interface components {
             /** @description What to do about it on this engine. */
             remedy: string;
             /** @description The servers that it concerns; empty if it concerns the cluster or the manager. */
-            servers: unknown[];
+            servers: components["schemas"]["InstanceKey"][];
         };
         /** @description A queue. */
         QueueView: {
