@@ -32,6 +32,7 @@ internal sealed class WriteStopTimer(
     private readonly long _createdAt = time.GetTimestamp();
     private long _latestTicket = long.MinValue;
     private WriteStopRequest? _running;
+    private string _server = "";
     private string _expiredOrder = "";
     private bool _isReopening;
 
@@ -56,8 +57,10 @@ internal sealed class WriteStopTimer(
             }
             else if (request.Ticket > _latestTicket)
             {
+                // An extension keeps the process of the first start, or it would hide a restart.
+                _server = _running?.Order == request.Order ? _server : process.Identify();
                 _running = request;
-                _ = ExpireAsync(request, process.Identify(), lifetime.ApplicationStopping);
+                _ = ExpireAsync(request, _server, lifetime.ApplicationStopping);
             }
 
             _latestTicket = request.Ticket;
