@@ -39,8 +39,7 @@ internal sealed class ReplayCommand : Command
 
     private int Run(ParseResult arguments)
     {
-        var round = arguments.GetRequiredValue(_round);
-        var scenario = int.TryParse(round, out var seed) ? ScenarioDrawer.Draw(seed) : Scenario.Read(round);
+        var scenario = Scenario.Load(arguments.GetRequiredValue(_round));
         using var player = new Player();
         if (!arguments.GetValue(_whole) && player.Play(scenario).Violations is [var first, ..])
         {

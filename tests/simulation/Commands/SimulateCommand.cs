@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json;
 using Ham4Db.Simulator.Scenarios;
 
 namespace Ham4Db.Simulator.Commands;
@@ -36,15 +37,22 @@ internal sealed class SimulateCommand : Command
         Description = "Plays these seeds instead of consecutive ones.",
         AllowMultipleArgumentsPerToken = true,
     };
+    private readonly Option<string[]> _vary = new("--vary")
+    {
+        Description =
+            "Takes the clusters and faults in turn from these seeds or scenario files, so that only the timing varies.",
+        AllowMultipleArgumentsPerToken = true,
+    };
     private readonly Option<DirectoryInfo> _transcripts = new Option<DirectoryInfo>("--transcripts")
     {
-        Description = "Writes the verbose transcript of each round with a violation to this directory.",
+        Description =
+            "Writes the scenario and the verbose transcript of each round with a violation to this directory.",
     }.AcceptExistingOnly();
 
     public SimulateCommand()
         : base("simulate", "Plays the rounds that consecutive seeds draw. The exit code is 1 after any violation.")
     {
-        Option[] options = [_seed, _rounds, _jobs, _engine, _fault, _protected, _first, _only, _transcripts];
+        Option[] options = [_seed, _rounds, _jobs, _engine, _fault, _protected, _first, _only, _vary, _transcripts];
         Array.ForEach(options, Options.Add);
         SetAction(Run);
     }
@@ -67,19 +75,38 @@ internal sealed class SimulateCommand : Command
 
     private int Run(ParseResult arguments)
     {
+        List<Scenario> models;
+        try
+        {
+            models = [.. (arguments.GetValue(_vary) ?? []).Select(Scenario.Load)];
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
+        {
+            Console.Error.WriteLine($"The scenario file cannot be used: {exception.Message}");
+            return SimulatorCommands.BadInput;
+        }
+
+        return Play(
+            arguments,
+            models.Count == 0 ? ScenarioDrawer.Draw : seed => models[seed % models.Count] with { Seed = seed }
+        );
+    }
+
+    private int Play(ParseResult arguments, Func<int, Scenario> draw)
+    {
         var engine = arguments.GetValue(_engine);
         var kind = arguments.GetValue(_fault);
         var seeds = arguments.GetValue(_only) is [_, ..] chosen
             ? chosen
             : Enumerable.Range(arguments.GetValue(_seed), int.MaxValue - arguments.GetValue(_seed));
         var transcripts = arguments.GetValue(_transcripts);
-        if (!seeds.Take(SearchedSeeds).Select(ScenarioDrawer.Draw).Any(IsWanted))
+        if (!seeds.Take(SearchedSeeds).Select(draw).Any(IsWanted))
         {
             Console.Error.WriteLine("No seed matches --engine, --fault and --protected.");
             return SimulatorCommands.BadInput;
         }
 
-        var scenarios = seeds.Select(ScenarioDrawer.Draw).Where(IsWanted).Take(arguments.GetValue(_rounds));
+        var scenarios = seeds.Select(draw).Where(IsWanted).Take(arguments.GetValue(_rounds));
         var campaign = new Campaign(
             arguments.GetValue(_jobs),
             transcripts is null ? Detail.None : Detail.EventsAndLogs
@@ -97,7 +124,10 @@ internal sealed class SimulateCommand : Command
             return 0;
         }
 
-        Console.WriteLine($"To see what happened: ./bench.sh replay {failed.Seed}");
+        var hint = arguments.GetValue(_vary) is [_, ..]
+            ? "replay a file that --transcripts has written"
+            : $"./bench.sh replay {failed.Seed}";
+        Console.WriteLine($"To see what happened: {hint}");
         return 1;
 
         bool IsWanted(Scenario scenario) =>
@@ -115,10 +145,11 @@ internal sealed class SimulateCommand : Command
             Console.WriteLine(result);
             if (transcripts is not null)
             {
-                var setup = ScenarioDrawer.Draw(result.Seed).Setup;
+                var scenario = draw(result.Seed);
+                scenario.Write(Path.Combine(transcripts.FullName, $"{result.Seed}.json"));
                 File.WriteAllLines(
                     Path.Combine(transcripts.FullName, $"{result.Seed}.txt"),
-                    [$"{setup}.", .. result.Transcript]
+                    [$"{scenario.Setup}.", .. result.Transcript]
                 );
             }
 

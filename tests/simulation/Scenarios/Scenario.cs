@@ -26,6 +26,10 @@ internal sealed record Scenario(int Seed, Setup Setup, IReadOnlyList<Fault> Faul
         return scenario.FindProblem() is { } problem ? throw new JsonException(problem) : scenario;
     }
 
+    /// <summary>The round of a seed or a file.</summary>
+    public static Scenario Load(string round) =>
+        int.TryParse(round, out var seed) ? ScenarioDrawer.Draw(seed) : Read(round);
+
     public void Write(string file) => File.WriteAllText(file, JsonSerializer.Serialize(this, Indented) + "\n");
 
     private string? FindProblem()

@@ -27,6 +27,7 @@ public sealed class CommandTests : IDisposable
     [InlineData("simulate --rounds 0", "--rounds must be a number from 1")]
     [InlineData("simulate --engine oracle", "oracle")]
     [InlineData("replay missing.json", "Could not find file")]
+    [InlineData("simulate --vary missing.json", "Could not find file")]
     public async Task Bad_arguments_are_named(string arguments, string expected)
     {
         var (exitCode, output) = await RunAsync(arguments.Split(' '));
