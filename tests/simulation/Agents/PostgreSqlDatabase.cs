@@ -231,6 +231,10 @@ internal sealed class PostgreSqlDatabase(PostgreSqlServer server, AgentOptions o
             }
 
             RemoveFence();
+            if (order != SelfFencingOrder)
+            {
+                _server.ResumeReign();
+            }
         }
 
         if (starts && _server.Signal is not null)

@@ -82,6 +82,15 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
         }
     }
 
+    /// <summary>A manager that removes the fence of a replaced primary grants it writes, even while it is down.</summary>
+    public void ResumeReign()
+    {
+        if (!IsDefaultReadOnly && World.Servers.Exists(other => other.Reign > Reign))
+        {
+            BeginReign();
+        }
+    }
+
     /// <summary>Writes a record that commits no row.</summary>
     public void WriteRecord() => Append(new Entry(WrittenTimeline, Log[^1].Number, Row: 0, Process.Clock.GetUtcNow()));
 
