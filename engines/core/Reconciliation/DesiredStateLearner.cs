@@ -100,6 +100,12 @@ public static class DesiredStateLearner
             desired = desired with { ConfirmedAtRestart = null };
         }
 
+        // A closed primary has no commits, so its settings are no decision to stop waiting for replicas.
+        if (primary is { HoldsProtectedTerm: true, Snapshot.IsReadOnly: true } && observed < desired.Acknowledgers)
+        {
+            return desired with { ConfirmedAtRestart = null };
+        }
+
         var isRaised = observed > desired.Acknowledgers && !desired.IsChosen;
         var isAdopted = !desired.IsRequested && (isRaised || desired.IsConfirmedOn(primary));
         if (observed != desired.Acknowledgers && !isAdopted)
@@ -161,6 +167,12 @@ public static class DesiredStateLearner
         }
 
         var hasRestartedWhileStarted = entry?.Seen is { IsStarted: true } seen && seen.Restarts != member.Restarts;
+
+        // An interrupted promotion can leave the source side on, which blocks the applier of a server without replicas.
+        var mayWait =
+            entry is not { Source: not null, WaitsForReplicas: false }
+            || !topology.Primary!.HoldsProtectedTerm
+            || topology.ReplicasOf(member.Key).Count > 0;
         entry = LearnSettings(entry ?? new DesiredMember { Key = member.Key }, member);
         var isOwedStart = entry.WasInterrupted || (hasRestartedWhileStarted && topology.Primary!.HoldsProtectedTerm);
         var source = topology.SourceOf(member.Key)?.Key ?? channel.Source;
@@ -174,6 +186,7 @@ public static class DesiredStateLearner
             WasInterrupted =
                 isOwedStart && !(member.IsLastCheckValid && MemberDifferences.HasResumed(member.Key, channel)),
             Channel = channel.Channel,
+            WaitsForReplicas = entry.WaitsForReplicas && mayWait,
             // The placement overrides the replica's own setting, which comes back when the rules are removed.
             Acknowledges =
                 entry.Acknowledges
