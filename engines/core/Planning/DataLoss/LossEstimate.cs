@@ -207,6 +207,14 @@ static class LossEstimate
                 false
             );
         }
+        if (MayHaveFollowedStale(candidate.Member, old))
+        {
+            return (
+                $"{candidate.Key} may have followed {old.Key} after its restart with stale data: acknowledged transactions may be lost.",
+                false
+            );
+        }
+
         if (old.Snapshot.SemiSync.GoesOnAlone)
         {
             return (
@@ -241,4 +249,10 @@ static class LossEstimate
                 false
             );
     }
+
+    // openGauss has no timelines, so WAL from after the restart looks like more of the WAL that its refused standbys have.
+    static bool MayHaveFollowedStale(ClusterMember standby, ClusterMember old) =>
+        old is { Key.Engine: DatabaseEngine.OpenGauss, LostAtRestart.Length: > 0 }
+        && standby.Snapshot is { Condition.IsRefused: false, Replication: { } channel }
+        && channel.RetrievedGtidSet != old.LostAtRestart;
 }
