@@ -103,6 +103,8 @@ public static class SharedStorage
             merged = merged with { Term = promoted };
         }
 
+        merged = KeepLaterDemotions(merged, Read(row.Before), Read(row.Ours), Read(row.Theirs));
+        merged = KeepInterruptions(merged, Read(row.Before), [Read(row.Ours), Read(row.Theirs)]);
         merged = KeepWinningDemotions(merged, Read(row.Before), [Read(row.Ours), Read(row.Theirs)]);
 
         // A place that only saw the other's promotion could not judge the loss, so its demotion allows no rebuild.
@@ -154,6 +156,7 @@ public static class SharedStorage
         {
             merged = merged with { ActiveOperation = ours.ActiveOperation, Work = ours.Work };
         }
+
         if (merged.ActiveRecovery is not { } active || active.Uid == ours.ActiveRecovery?.Uid)
         {
             return merged;
@@ -163,7 +166,12 @@ public static class SharedStorage
         var isOwn =
             merged.Work?.Manager == manager
             && (active.Plan is null || ours.RecentRecoveries.Any(recent => recent.Uid == active.Uid));
-        var isSuperseded = active.Kind.ChangesPrimary() && active.Epoch < ours.Term?.Epoch;
+        var isSuperseded =
+            active.Kind.ChangesPrimary()
+            && (
+                active.Epoch < ours.Term?.Epoch
+                || (active.Epoch == ours.Term?.Epoch && active.Plan?.Candidate == ours.Term.Key)
+            );
         return isEnded || isOwn || isSuperseded
             ? merged with
             {
@@ -179,6 +187,37 @@ public static class SharedStorage
             : row.Merged;
 
     private static ClusterState Read(string? json) => json is null ? new() : FleetJson.Read<ClusterState>(json);
+
+    // A place that has missed a promotion may have ended an earlier demotion of the server that it replaced.
+    private static ClusterState KeepLaterDemotions(
+        ClusterState merged,
+        ClusterState before,
+        ClusterState ours,
+        ClusterState theirs
+    )
+    {
+        var later = FindLater(ours, theirs).Concat(FindLater(theirs, ours));
+        return merged with { Demoted = [.. merged.Demoted.UnionBy(later, demoted => demoted.Key)] };
+
+        IEnumerable<DemotedInstance> FindLater(ClusterState place, ClusterState other) =>
+            place.Term?.Epoch > (other.Term?.Epoch ?? 0) || place.ActiveRecovery?.Epoch > other.Epoch
+                ? place.Demoted
+                : place.Demoted.Where(demoted => before.Demoted.All(known => known.RecoveryUid != demoted.RecoveryUid));
+    }
+
+    // The other place would take a replica that a recovery has left stopped for an operator's choice.
+    private static ClusterState KeepInterruptions(ClusterState merged, ClusterState before, ClusterState[] places)
+    {
+        var stopped = places
+            .SelectMany(place => place.Desired.Members)
+            .Where(entry => entry.WasInterrupted && before.Desired.Find(entry.Key) is not { WasInterrupted: true })
+            .Select(entry => entry.Key)
+            .ToHashSet();
+        var members = merged.Desired.Members.Select(entry =>
+            stopped.Contains(entry.Key) ? entry with { WasInterrupted = true } : entry
+        );
+        return merged with { Desired = merged.Desired with { Members = [.. members] } };
+    }
 
     // A rival recovery that lost the race ends in doubt, and a demotion of that recovery would never rejoin.
     private static ClusterState KeepWinningDemotions(ClusterState merged, ClusterState before, ClusterState[] places)

@@ -101,6 +101,29 @@ public sealed class MergedDecisionsTests
         }
     }
 
+    [Fact]
+    public void A_place_that_has_missed_a_promotion_cannot_end_the_demotion_of_its_old_primary()
+    {
+        var before = Demoting("switchover", "db-2", Then, wasProtected: true);
+        var undone = FleetJson.Write(new ClusterState { Epoch = 3 });
+        var failover = FleetJson.Read<ClusterState>(
+            Demoting("failover", "db-2", Then.AddSeconds(8), wasProtected: true)
+        );
+        var promoted = FleetJson.Write(
+            failover with
+            {
+                Term = new(failover.Demoted[0].Successor!.Value, Then.AddSeconds(9)) { Epoch = 2 },
+            }
+        );
+
+        foreach (var (ours, theirs) in new[] { (promoted, undone), (undone, promoted) })
+        {
+            var merged = SharedStorage.KeepPromotion(new(before, ours, theirs, Merged: undone));
+
+            Assert.Equal("failover", Assert.Single(merged.Demoted).RecoveryUid);
+        }
+    }
+
     private static string Demoting(string uid, string successor, DateTimeOffset at, bool wasProtected)
     {
         var demotion = new DemotedInstance
