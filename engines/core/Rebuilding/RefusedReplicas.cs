@@ -48,11 +48,18 @@ public static class RefusedReplicas
         && RebuildRules.WorkingPrimary(topology) is { LostAtRestart: "" } primary
         && (
             ReplicationCompatibility.NeedsPurged(former.Snapshot, primary.Snapshot)
+            || LacksPurged(former.Snapshot, primary.Snapshot)
             || (
                 topology.SourceOf(former.Key)?.Key == primary.Key
                 && MemberDifferences.IsRefused(former.Snapshot.Replication!)
             )
         );
+
+    // MySQL refuses such a server, but a restored one keeps no channel that would show the error.
+    private static bool LacksPurged(InstanceSnapshot former, InstanceSnapshot primary) =>
+        ReplicationCompatibility.PurgedBy(primary) is OracleGtidSet purged
+        && GtidSet.TryParse(GtidKind.Oracle, former.ExecutedGtidSet, out var executed)
+        && !executed.Contains(purged);
 
     private static bool IsStreaming(ClusterMember replica) =>
         replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true };

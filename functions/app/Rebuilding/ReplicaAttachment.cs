@@ -1,4 +1,5 @@
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Core.Sites;
@@ -8,6 +9,7 @@ using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Inventory;
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Rebuilding;
@@ -52,7 +54,13 @@ public sealed class ReplicaAttachment(
         var topology = await reader.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
         if (RebuildRules.WorkingPrimary(topology)?.Snapshot is not { } primary || primary.Key == key)
         {
-            return rebuild with { Progress = "waiting for a primary" };
+            var state = await store.States.GetAsync(clusterId, cancellationToken);
+            return IsNeededAsCandidate(rebuild, topology, state)
+                ? rebuild.Finish()
+                : rebuild with
+                {
+                    Progress = "waiting for a primary",
+                };
         }
         var source = await reader.SourceOfAsync(clusterId, server, cancellationToken);
         var isPointed =
@@ -117,6 +125,14 @@ public sealed class ReplicaAttachment(
                 Progress = "waiting for the next probe",
             };
     }
+
+    // A reserved server cannot be promoted, and it cannot catch up without a primary.
+    private static bool IsNeededAsCandidate(RebuildRecord rebuild, ClusterTopology topology, ClusterState state) =>
+        rebuild is { Actor: RecoveryRequest.AutomaticActor, Goal: not null }
+        && topology.SourceOf(rebuild.Request.Instance) is { IsLastCheckValid: false, HoldsProtectedTerm: true } source
+        && state.LastRecovery is { Kind: RecoveryKind.DeadPrimary, Plan: { } plan }
+        && plan.OldPrimary == source.Key
+        && plan.Blockers.Any(blocker => blocker.Code == BlockerCode.NoCandidate);
 
     private static bool Replicates(InstanceSnapshot server) =>
         server.Replication is { IsRunning: true } or { AwaitsDelay: true };

@@ -17,6 +17,7 @@ public sealed class Rebuilds(
 )
 {
     private static readonly TimeSpan PlanAgain = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PlanWhileBlocked = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PlanAfterChange = TimeSpan.FromSeconds(1);
 
     // The reconciler first tries to move a refused replica, which is much cheaper than a copy.
@@ -54,6 +55,16 @@ public sealed class Rebuilds(
             // What refused the last plan may have ended with another rebuild or a recovery, and commits may be waiting.
             var situation = $"{state.Epoch} {state.Demoted.Count} {string.Join(' ', due.Select(m => m.Key))}";
             var again = due.Exists(member => member.IsDemoted) ? PlanAgain : SuspectAgain;
+            if (
+                topology.Primary is
+                { IsLastCheckValid: true, HoldsProtectedTerm: true, Snapshot.SemiSync.ConnectedReplicas: 0 }
+            )
+            {
+                // Commits wait for this rebuild, so it must not wait for the next regular probe.
+                cluster.Instances.GetValueOrDefault(topology.Primary.Key)?.LookAgain(time.GetSteadyNow());
+                again = PlanWhileBlocked;
+            }
+
             var isStarted = await starts.StartAsync(
                 $"auto-rebuild:{new DurableKey(cluster.Id, state.Generation)}",
                 DurableNames.AutoRebuild,
