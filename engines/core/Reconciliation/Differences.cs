@@ -19,8 +19,25 @@ public static class Differences
             .Desired.Members.Where(entry => entry.WasInterrupted)
             .Select(entry => FindInterruption(topology, entry.Key))
             .OfType<Difference>();
-        return primary.IsLastCheckValid ? [.. interrupted, .. Find(topology, primary, policy)] : [.. interrupted];
+        return primary.IsLastCheckValid
+            ? [.. interrupted, .. Find(topology, primary, policy)]
+            : [.. interrupted, .. FindMissingWitnesses(topology, primary)];
     }
+
+    // Only its replicas can replace a primary, so one that failed before any followed it still gets them.
+    private static IEnumerable<Difference> FindMissingWitnesses(ClusterTopology topology, ClusterMember primary) =>
+        primary is { HoldsProtectedTerm: true, Key.Engine: not DatabaseEngine.OpenGauss }
+        && topology.ReplicasOf(primary.Key).Count == 0
+            ? topology
+                .SiteOf(primary)
+                .Where(member => member is { IsLastCheckValid: true, IsDemoted: false, Snapshot.IsReplica: true })
+                .Where(member => MemberDifferences.IsLeftBehind(member, topology))
+                .Select(member => new Difference(
+                    member.Key,
+                    DifferenceKind.LeftBehind,
+                    $"{member.Key} missed the change to {primary.Key}."
+                ))
+            : [];
 
     private static Difference? FindInterruption(ClusterTopology topology, InstanceKey key)
     {
@@ -37,6 +54,8 @@ public static class Differences
         if (
             !isStopped
             || topology.SourceOf(key) is not { IsDemoted: false }
+            // A stale primary would overwrite what only its replicas have, or commit with one that is as old.
+            || topology.Primary is { HoldsProtectedTerm: true, LostAtRestart.Length: > 0, Snapshot.IsReadOnly: true }
             || !topology.IsDescendantOf(key, topology.Primary!.Key)
         )
         {

@@ -163,8 +163,8 @@ internal static partial class MemberDifferences
         && source.Snapshot.UptimeSeconds is >= QuickReconnectSeconds and < LongestReceiverTimeoutSeconds
         && member.Snapshot.SeenAt >= source.FindStart() + TimeSpan.FromSeconds(QuickReconnectSeconds);
 
-    // A replica that was detached, or is under maintenance, stays behind on purpose.
-    private static bool IsLeftBehind(ClusterMember member, ClusterTopology topology)
+    /// <summary>Whether a replica has missed a change of the primary. A detached or reserved one stays behind on purpose.</summary>
+    public static bool IsLeftBehind(ClusterMember member, ClusterTopology topology)
     {
         var channel = member.Snapshot.Replication!;
         if (member.InMaintenance || channel.IsDetached || topology.IsDescendantOf(member.Key, topology.Primary!.Key))

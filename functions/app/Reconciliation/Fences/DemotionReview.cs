@@ -40,6 +40,7 @@ public sealed class DemotionReview(
         }
 
         HoldAbsent(topology, state);
+        StartStopped(topology, state);
 
         // The undo of a switchover also restores its candidate and the replicas that it has moved.
         if (
@@ -155,6 +156,37 @@ public sealed class DemotionReview(
             {
                 background.Observe(
                     RestartFence.EnsureAsync(engines, member.Snapshot, demoted.RecoveryUid, state.Epoch)
+                );
+            }
+        }
+    }
+
+    // A former primary that was stopped for its rejoin can neither vote nor show that it has no commit of its successor.
+    private void StartStopped(ClusterTopology topology, ClusterState state)
+    {
+        if (
+            state is not { Term: { IsProtected: true } term, AreRecoveriesDisabled: false }
+            || topology.Members.GetValueOrDefault(term.Key) is not { IsLastCheckValid: false, IsDemoted: false }
+            || ObserveOnly.Applies(options, topology)
+        )
+        {
+            return;
+        }
+
+        foreach (var demoted in state.Demoted)
+        {
+            if (
+                topology.Members.GetValueOrDefault(demoted.Key)
+                    is {
+                        RefusesConnections: true,
+                        InMaintenance: false,
+                        Downtime: null or { Reason: Downtime.LostInRecovery }
+                    } member
+                && starts.May($"start:{demoted.Key}")
+            )
+            {
+                background.Observe(
+                    RestartFence.StartFencedAsync(engines, member.Snapshot, demoted.RecoveryUid, state.Epoch)
                 );
             }
         }

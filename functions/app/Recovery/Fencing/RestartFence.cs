@@ -11,6 +11,8 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 /// </summary>
 internal static class RestartFence
 {
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(1);
+
     /// <summary>Asks the old primary's agent, without waiting: its host may be dead.</summary>
     public static void Begin(
         EngineRegistry engines,
@@ -45,6 +47,33 @@ internal static class RestartFence
             if (state is { IsStopped: false, IsUnderWay: false, IsStandby: false, RejoinsWhileDown: true })
             {
                 await agent.HoldAsync(demoted.Key, order, CancellationToken.None);
+            }
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            // The next review of the demotion tries again.
+        }
+    }
+
+    /// <summary>Starts a demoted server behind its fence, where it accepts no writes, unless it is being rewound.</summary>
+    public static async Task StartFencedAsync(
+        EngineRegistry engines,
+        InstanceSnapshot demoted,
+        string recoveryUid,
+        long epoch
+    )
+    {
+        if (demoted.Key.Engine != DatabaseEngine.PostgreSql || FindAgent(engines, demoted.Key) is not { } agent)
+        {
+            return;
+        }
+
+        try
+        {
+            var order = new SetBackOrder(recoveryUid, epoch, "the failover of its successor needs it");
+            if (await agent.LookAsync(demoted, order, CancellationToken.None) is { IsStopped: true, IsUnderWay: false })
+            {
+                await agent.StartAsync(demoted.Key, order, StartTimeout, CancellationToken.None);
             }
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)

@@ -113,7 +113,14 @@ public sealed class RejoinReplica(
                 return $"{key} still belongs to {source}, and does not follow {primary}, because its applier has stopped with error {status.ApplierErrorNumber}: its unapplied relay log would be lost.";
             }
 
-            var theirs = (await engines.For(primary).ProbeAsync(primary, Timeout, cancellationToken)).Snapshot;
+            // The term says what a protected primary has at least, even if it has failed since its promotion.
+            var theirs = (await engines.For(primary).ProbeAsync(primary, Timeout, cancellationToken)).Snapshot
+                ?? (
+                    topology.Members.GetValueOrDefault(primary)
+                        is { HoldsProtectedTerm: true, IsLastCheckValid: false } lost
+                        ? lost.Snapshot
+                        : null
+                );
             if (theirs is null)
             {
                 return $"{primary} does not respond.";
