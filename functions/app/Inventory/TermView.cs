@@ -194,6 +194,7 @@ internal static class TermView
             && others.Exists(member => member.Snapshot.Replication?.Source == restarted.Key)
             && !others.Exists(member =>
                 member is { IsLastCheckValid: true, Snapshot: { IsReadOnly: false, IsReplica: false } }
+                && !state.Demoted.Any(demoted => demoted.Key == member.Key)
             );
     }
 

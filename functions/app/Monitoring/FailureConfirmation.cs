@@ -101,6 +101,17 @@ public sealed class FailureConfirmation(
         }
 
         await outages.AskAgentAsync(source, replicas, cancellationToken);
+
+        // The cluster may have become protected since its last evaluation.
+        if (
+            source.Restart.IsPossible
+            && cluster.State.Term is not { IsProtected: true }
+            && await cluster.ReadStateAsync(isToAct: true, cancellationToken) is { Term.IsProtected: true } state
+        )
+        {
+            cluster.State = state;
+        }
+
         var ranUnseen =
             outages.Describe(source) is { RanUnseen: true }
             || (source.Restart.IsPossible && !outages.IsCoveredByTerm(source));

@@ -95,8 +95,10 @@ public sealed class OutageEvidence(
             IsProcessDown = outage.IsProcessDown,
             Silence = outage.MeasureSilence(time.GetSteadyNow()),
             IsRestarting = outage.IsRestarting || outage.WasTotal,
-            // Without the store, every manager takes every cluster. The one that had it knows whether this is a restart.
-            BeganUnseen = beganUnseen || (!wasSeen && store.DetachedSince is not null),
+            // Only the manager that had the cluster knows whether this is a restart. Without the store, all take it.
+            BeganUnseen =
+                beganUnseen
+                || (!wasSeen && (cluster.State.Term is { IsProtected: true } || store.DetachedSince is not null)),
             RanUnseen =
                 !IsCoveredByTerm(instance)
                 && (

@@ -46,6 +46,7 @@ internal static class TermLearner
         }
 
         var primary = topology.Members[term.Key].Snapshot;
+        var leftAt = state.LastRecovery is { } last && last.Epoch == term.Epoch ? last.StartedAt : term.At;
         return topology
             .Members.Values.Where(member => IsClosedStray(member) || IsRestoredPrimary(member))
             .Where(member => member is { IsLastCheckValid: true, InMaintenance: false, Downtime: null })
@@ -57,7 +58,7 @@ internal static class TermLearner
         // This observation takes any writable server for departed, so the stored state decides.
         bool IsRestoredPrimary(ClusterMember member) =>
             state.Desired.Find(member.Key) is not { HasDeparted: true }
-            && OlderState.IsOnAbandonedTimeline(member.Snapshot, primary, term.At);
+            && OlderState.IsOnAbandonedTimeline(member.Snapshot, primary, leftAt);
     }
 
     // No failure leads to this, because a server gets its durability before it gets writes.
