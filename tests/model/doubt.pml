@@ -83,6 +83,13 @@ end:
     }
     :: d_step { course == InDoubt && HAS(running, OLD) && STARVED -> undo() }
 
+    /* A manager without the store keeps the promotion in doubt, unless the agents show it a later term. */
+    :: d_step {
+        course == Undone && !undo_begins_term ->
+        printf("the other manager still has the promotion in doubt\n");
+        course = InDoubt
+    }
+
     /* Late requests */
     :: d_step { lateReset && HAS(running, CANDIDATE) -> lateReset = false; source[CANDIDATE] = NONE }
     :: d_step {

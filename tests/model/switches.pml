@@ -60,6 +60,7 @@ SETTING(reach_agent_undo, 0)         /* Goal: the agent ends a write stop. */
 SAFEGUARD(grant_restores_durability) /* Whoever makes a server writable first makes its commits wait. */
 SAFEGUARD(doubt_keeps_replicas_off)  /* While a promotion is in doubt, no replica returns to the old primary. */
 SAFEGUARD(complete_without_source)   /* A candidate that has lost its source is promoted, and not undone. */
+SAFEGUARD(undo_begins_term)          /* An undo stores a new term before it reopens the old primary. */
 SAFEGUARD(starved_needs_no_move)     /* A silent candidate is given up only if no move to it was begun. */
 SETTING(doubt, 0)                    /* Checks that instead of the rest of the protocol. */
 SETTING(reach_resumed, 0)            /* Goal: a promotion that was given up is resumed. */

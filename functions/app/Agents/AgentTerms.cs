@@ -13,7 +13,7 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Agents;
 
 /// <summary>Stores the term of a protected cluster on its agents, and reads it back. No agent's failure is an error.</summary>
-public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
+public sealed class AgentTerms(AgentDirectory agents, AgentClient client, TimeProvider time)
 {
     // No manager counts this far, and an epoch has to stay exact in JSON.
     private const ulong HighestEpoch = 1UL << 52;
@@ -24,8 +24,21 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
 
     private readonly ConcurrentDictionary<string, long> _epochs = new(StringComparer.Ordinal);
 
+    private readonly ConcurrentDictionary<string, long> _askedAt = new(StringComparer.Ordinal);
+
     /// <summary>The newest epoch of a term that an agent of the cluster was seen to keep. It makes no call.</summary>
     public long EpochOf(string clusterId) => _epochs.GetValueOrDefault(clusterId);
+
+    /// <summary>The same, after asking the agents unless their last answers are younger than <paramref name="maxAge"/>.</summary>
+    public async Task<long> ReadEpochAsync(string clusterId, ClusterState state, TimeSpan maxAge)
+    {
+        if (!_askedAt.TryGetValue(clusterId, out var asked) || time.GetElapsedTime(asked) >= maxAge)
+        {
+            await ReadLatestAsync(clusterId, state, TermCopy.MembersOf(state), ReadTimeout);
+        }
+
+        return EpochOf(clusterId);
+    }
 
     /// <summary>Offers the term to the members' agents, and returns as soon as a majority has answered.</summary>
     /// <returns>One task for each member, which tells whether its agent has this term or a newer one.</returns>
@@ -36,6 +49,7 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
         TimeSpan timeout
     )
     {
+        var started = time.GetTimestamp();
         var (epoch, revision) = TermCopy.VersionOf(state);
         var term = new KeptTerm
         {
@@ -59,8 +73,40 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
             }
         }
 
+        _askedAt[clusterId] = started;
         return saving;
     }
+
+    /// <summary>Offers the term to the members' agents, and tells whether a majority has it or a newer one.</summary>
+    public async Task<bool> TrySaveOnMajorityAsync(
+        string clusterId,
+        ClusterState state,
+        IReadOnlyCollection<InstanceKey> members,
+        TimeSpan timeout
+    )
+    {
+        var saving = await SaveAsync(clusterId, state, members, timeout);
+        return saving.Count(saved => saved is { IsCompletedSuccessfully: true, Result: true }) * 2 > members.Count;
+    }
+
+    /// <summary>Gives the agents the end of a change of the primary, if their copy lacks it.</summary>
+    public Task CompleteAsync(
+        string clusterId,
+        ClusterState copy,
+        ClusterState state,
+        IReadOnlyCollection<InstanceKey> members
+    ) =>
+        TermCopy.IsCompletedBy(copy, state) && !TermCopy.Supersedes(copy, state)
+            ? SaveAsync(clusterId, TermCopy.Succeeding(copy, state), members, ReadTimeout)
+            : Task.CompletedTask;
+
+    /// <summary>Reads the term of a server that has no cluster yet; null if its agent shows none that lists it.</summary>
+    public async Task<(string ClusterId, ClusterState Copy)?> FindOwnAsync(InstanceKey key) =>
+        await CallAsync(clusterId: "", key, new KeptTerm(), ReadTimeout) is { } kept
+        && Unpack(kept) is { Term: not null } copy
+        && copy.Desired.Find(key) is not null
+            ? (kept.ClusterId, copy)
+            : null;
 
     /// <summary>Reads the term from the members' agents.</summary>
     /// <returns>An entry for each member whose agent has answered; null if it has no copy that can be read.</returns>
@@ -85,6 +131,7 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
         TimeSpan timeout
     )
     {
+        var started = time.GetTimestamp();
         Dictionary<InstanceKey, ClusterState?> answers = [];
         var asking = members.Select(async key => (key, await CallAsync(clusterId, key, new KeptTerm(), timeout)));
         await foreach (var answered in Task.WhenEach(asking))
@@ -98,6 +145,7 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
                 break;
             }
         }
+        _askedAt[clusterId] = started;
         return TermCopy.FindLatest(answers, state);
     }
 

@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters.Transitions;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.History;
@@ -5,7 +6,7 @@ using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Clusters;
 
-/// <content>Learning the term from the agents.</content>
+/// <content>Terms that no promotion of this manager begins.</content>
 public sealed partial class ClusterEntity
 {
     /// <summary>Replaces the decisions about the primary with the agents' copy, unless the store has caught up.</summary>
@@ -15,7 +16,7 @@ public sealed partial class ClusterEntity
         var isAdopted = false;
         var decided = await DecideAsync(async state =>
         {
-            isAdopted = TermCopy.IsNewer(copy, state) || TermCopy.HasUnknownChange(copy, state);
+            isAdopted = TermCopy.IsNewer(copy, state) || TermCopy.Supersedes(copy, state);
             if (!isAdopted)
             {
                 return state;
@@ -42,6 +43,31 @@ public sealed partial class ClusterEntity
             CancellationToken.None
         );
         return true;
+    }
+
+    /// <summary>Gives the old primary of the running failover a new term.</summary>
+    /// <returns>False when the recovery is no longer the active one.</returns>
+    public async Task<bool> Reinstate(Reinstate undo)
+    {
+        var decided = await DecideAsync(state =>
+            IsOurs(state, undo.Uid) ? UnfinishedTransitions.Reinstate(state, undo.Stranded, Now) : state
+        );
+        return IsOurs(decided, undo.Uid);
+    }
+
+    // Without the store, the other managers take a free lock for an abandoned change until the agents show its end.
+    private async Task TellAgentsAsync(ClusterState state)
+    {
+        if (store.DetachedSince is null || state.Term is not { IsProtected: true })
+        {
+            return;
+        }
+
+        var members = TermCopy.MembersOf(state);
+        if (await terms.ReadLatestAsync(Key.ClusterId, state, members, AgentTerms.ReadTimeout) is { } copy)
+        {
+            await terms.CompleteAsync(Key.ClusterId, copy, state, members);
+        }
     }
 
     private async Task PresumeStepsAsync(ClusterState state)

@@ -1,4 +1,5 @@
 using Ham4Db.Core;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters.Transitions;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
@@ -23,6 +24,7 @@ public sealed partial class ClusterEntity(
     ClusterOutbox outbox,
     DetectionHooks detectionHooks,
     ManagerHeartbeats managers,
+    AgentTerms terms,
     Ham4DbOptions options,
     TimeProvider time,
     ILogger<ClusterEntity> logger
@@ -138,7 +140,17 @@ public sealed partial class ClusterEntity(
                 return state;
             }
             var ended = RecoveryGate.EndLeft(state, active, Now);
-            return ended with { Outbox = await outbox.AppendAsync(state, ended.LastRecovery!) };
+
+            // The backup lacks the steps that followed it.
+            if (uid != State.Uid && state.Term is { IsProtected: true })
+            {
+                await PresumeStepsAsync(ended);
+            }
+
+            return ended with
+            {
+                Outbox = await outbox.AppendAsync(state, ended.LastRecovery!),
+            };
         });
         if (state.LastRecovery is { IsAbandoned: true } left && left.Uid == uid)
         {
@@ -155,7 +167,7 @@ public sealed partial class ClusterEntity(
     {
         RecoveryRecord? ended = null;
         RecoveryRecord? displaced = null;
-        await DecideAsync(async state =>
+        var decided = await DecideAsync(async state =>
         {
             ended = null;
             var isOurs = IsOurs(state, outcome.Uid);
@@ -186,6 +198,7 @@ public sealed partial class ClusterEntity(
                 Outbox = await outbox.AppendAsync(state, ended),
             };
         });
+        await TellAgentsAsync(decided);
         if (ended is not null && ended.ClusterId != RecoveryRequest.SelfTestClusterId)
         {
             OutcomeLog.Write(logger, ended);
@@ -514,6 +527,7 @@ public sealed partial class ClusterEntity(
         {
             var (state, version) = await store.States.GetVersionedAsync(Key.ClusterId, CancellationToken.None);
             var decided = TermCopy.Revise(state, await decide(state));
+
             AssertInvariants(state, decided);
             if (
                 !ReferenceEquals(decided, state)

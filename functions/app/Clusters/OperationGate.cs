@@ -1,4 +1,5 @@
 using Ham4Db.Core.Operations;
+using Ham4Db.Functions.Clusters.Transitions;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.State.Recovery;
@@ -60,6 +61,6 @@ public static class OperationGate
     private static ClusterState End(ClusterState state, OperationStatus status, string why, DateTimeOffset now)
     {
         var ended = state.ActiveOperation! with { EndedAt = now, Status = status, Errors = [why] };
-        return state with { ActiveOperation = null, LastOperation = ended };
+        return UnfinishedTransitions.AfterOperation(state, ended);
     }
 }

@@ -47,11 +47,19 @@ public static class RecoveryGate
     public static ClusterState EndLeft(ClusterState state, RecoveryRecord active, DateTimeOffset now)
     {
         var left = active with { EndedAt = now, Status = RecoveryStatus.Failed, Errors = [RecoveryRecord.Abandoned] };
+        var pause = state.Term is { IsProtected: true } ? FirstRetry : (TimeSpan?)null;
         var ended = state with
         {
             ActiveRecovery = null,
             LastRecovery = left,
-            RecentRecoveries = [active.AsRecent(RecoveryStatus.Failed), .. state.RecentRecoveries],
+            RecentRecoveries =
+            [
+                active.AsRecent(RecoveryStatus.Failed) with
+                {
+                    Pause = pause,
+                },
+                .. state.RecentRecoveries,
+            ],
         };
         return UnfinishedTransitions.AfterAbandon(ended, left, now);
     }

@@ -38,6 +38,9 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
     /// <summary>The step that makes a former primary a replica.</summary>
     public const string RejoinOldPrimary = "rejoin-old-primary";
 
+    /// <summary>The step in which a candidate fetches from a sibling what it lacks.</summary>
+    public const string CatchUp = "catch-up";
+
     /// <summary>The step in which a candidate applies what it has received.</summary>
     public const string WaitForApply = "wait-for-apply";
 

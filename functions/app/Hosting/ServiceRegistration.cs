@@ -119,6 +119,7 @@ public static class ServiceRegistration
         services.AddSingleton<EngineRegistry>();
         services.AddSingleton<FleetStore>();
         services.AddSingleton<DataDiskCheck>();
+        services.AddSingleton<DiskReserve>();
         services.AddSingleton<ServiceMetrics>();
         services.TryAddSingleton<IHostQueues, NoQueueMetrics>();
         services.AddSingleton<TopologyReader>();
@@ -139,6 +140,7 @@ public static class ServiceRegistration
         services.AddSingleton<ProbeRequests>();
         services.AddSingleton<ServerComparison>();
         services.AddSingleton<Discovery>();
+        services.AddSingleton<TermMembership>();
         services.AddSingleton<DiscoveryLimit>();
         services.AddSingleton<MembershipReconciler>();
         services.AddSingleton<GlobalSwitchCache>();
@@ -178,6 +180,8 @@ public static class ServiceRegistration
         services.AddSingleton<OldPrimaryReturn>();
         services.AddSingleton<ReplayCheck>();
         services.AddSingleton<LateArrivals>();
+        services.AddSingleton<Reinstatement>();
+        services.AddSingleton<ReplicaStart>();
         services.AddSingleton<CommitLockRelease>();
         services.AddSingleton<CandidateCatchUp>();
         services.AddSingleton<GateCheck>();

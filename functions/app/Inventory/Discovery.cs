@@ -16,6 +16,7 @@ public sealed class Discovery(
     FleetStore store,
     HostNames names,
     ServerComparison servers,
+    TermMembership membership,
     Ham4DbOptions options,
     TimeProvider time,
     ILogger<Discovery> logger
@@ -52,7 +53,9 @@ public sealed class Discovery(
                 return known;
             }
 
-            var clusterId = ClusterOf(snapshot, directory, isCopy) ?? NewClusterId(snapshot, isCopy);
+            var clusterId = ClusterOf(snapshot, directory, isCopy)
+                ?? await membership.FindClusterAsync(snapshot, cancellationToken)
+                ?? NewClusterId(snapshot, isCopy);
             await AddAsync(snapshot, clusterId, directory, cancellationToken);
             return outcome;
         }

@@ -33,6 +33,7 @@ public sealed class ClusterEvaluation(
     StartThrottle starts,
     TopologyReader reader,
     DataDiskCheck disk,
+    DiskReserve reserve,
     Ham4DbOptions options,
     TimeProvider time,
     ILogger<ClusterEvaluation> logger
@@ -115,7 +116,7 @@ public sealed class ClusterEvaluation(
         await stale.RunAsync(topology, findings, cancellationToken);
 
         // What began now would go on when there is room, by what was seen long before.
-        if (disk.WhyNotLately() is { } reason)
+        if (WhyNoRoom(findings) is { } reason)
         {
             if (
                 findings.FirstOrDefault(f => f.Action != FindingAction.None) is { } finding
@@ -161,6 +162,24 @@ public sealed class ClusterEvaluation(
         await reconciler.RunAsync(record, topology, client, cancellationToken);
         await health.RunAsync(record, topology, client, cancellationToken);
         await stalls.CheckAsync(record, client, cancellationToken);
+    }
+
+    private string? WhyNoRoom(IReadOnlyList<Finding> findings)
+    {
+        var reason = disk.WhyNotLately();
+        if (cluster.State.Term is not { IsProtected: true })
+        {
+            return reason;
+        }
+
+        reserve.Keep();
+        var isNeeded =
+            reason is not null
+            && (
+                cluster.State.ActiveRecovery is not null
+                || findings.Any(finding => finding.Action is FindingAction.RecoverPrimary or FindingAction.MakeWritable)
+            );
+        return isNeeded && reserve.TrySpend() ? disk.WhyNot() : reason;
     }
 
     private ClusterTopology Compose(Func<ClusterMember, ClusterMember> change) =>

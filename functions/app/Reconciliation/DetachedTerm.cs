@@ -26,6 +26,27 @@ public sealed class DetachedTerm(
     private bool IsRecovering =>
         cluster.State is { ActiveRecovery: not null, Work: { } work } && work.Manager == managers.Name;
 
+    /// <summary>Whether another manager has given a server a term that this manager has yet to adopt.</summary>
+    public async Task<bool> HasNewerTermAsync(InstanceKey key)
+    {
+        var state = cluster.State;
+        if (store.Shared is null || state.Term is not { IsProtected: true } known)
+        {
+            return false;
+        }
+
+        var copy = await terms.ReadLatestAsync(
+            cluster.Id,
+            state,
+            [.. cluster.Instances.Keys.Order()],
+            AgentTerms.ReadTimeout
+        );
+        return copy?.Term is { } term
+            && term.Key == key
+            && term.Epoch > known.Epoch
+            && copy.Demoted.All(demoted => demoted.Key != key);
+    }
+
     /// <summary>Takes a newer term from the agents, or gives them the end of this manager's own change.</summary>
     /// <returns>Whether nothing may be decided on the present view.</returns>
     public async Task<bool> IsBehindAsync(
@@ -36,7 +57,10 @@ public sealed class DetachedTerm(
     {
         IsFollowing = false;
         var state = cluster.State;
-        if (store.DetachedSince is null || state.Term is not { IsProtected: true } || IsRecovering)
+
+        // A manager that is still cut off from the store may have settled a change that the store has in doubt.
+        var isInDoubt = store.Shared is not null && state.ActiveRecovery is null && state.FindUnsettled() is not null;
+        if ((store.DetachedSince is null && !isInDoubt) || state.Term is not { IsProtected: true } || IsRecovering)
         {
             return false;
         }
@@ -46,13 +70,9 @@ public sealed class DetachedTerm(
             return false;
         }
 
-        var isBehind = TermCopy.HasUnknownChange(copy, state) || TermCopy.IsAhead(copy, state);
-        if (!isBehind)
+        if (!TermCopy.Supersedes(copy, state))
         {
-            if (TermCopy.IsCompletedBy(copy, state))
-            {
-                await terms.SaveAsync(cluster.Id, TermCopy.Succeeding(copy, state), members, AgentTerms.ReadTimeout);
-            }
+            await terms.CompleteAsync(cluster.Id, copy, state, members);
             return false;
         }
 

@@ -102,10 +102,8 @@ public sealed class TermExchange(
             return false;
         }
 
-        var members = Members;
         var first = protectedState with { TermRevision = protectedState.TermRevision + 1 };
-        var saving = await terms.SaveAsync(cluster.Id, first, members, SaveTimeout);
-        return saving.Count(saved => saved is { IsCompletedSuccessfully: true, Result: true }) * 2 > members.Count;
+        return await terms.TrySaveOnMajorityAsync(cluster.Id, first, Members, SaveTimeout);
     }
 
     // A primary whose replicas are all down is discovered alone. Of several such clusters, only its own takes the term.
@@ -115,7 +113,7 @@ public sealed class TermExchange(
         List<InstanceKey> others = [.. named.Select(member => member.Key).Except(copies.Keys).Except(Members)];
         var answers = copies.Concat(await terms.ReadAsync(cluster.Id, others, AgentTerms.ReadTimeout)).ToDictionary();
         var newest = TermCopy.FindNewest(answers);
-        return newest is not null && cluster.Instances.ContainsKey(FindCandidate(newest) ?? newest.Term!.Key)
+        return newest is not null && cluster.Instances.ContainsKey(TermCopy.FindCandidate(newest) ?? newest.Term!.Key)
             ? newest
             : null;
     }
@@ -167,12 +165,9 @@ public sealed class TermExchange(
         );
     }
 
-    private static InstanceKey? FindCandidate(ClusterState copy) =>
-        (copy.ActiveRecovery ?? copy.Unsettled?.Recovery)?.Plan?.Candidate;
-
     // A server that accepts writes elsewhere is in use as a cluster of its own, unless the recovery has promoted it.
     private static bool Belongs(InstanceSnapshot server, ClusterState copy) =>
-        server.Key == FindCandidate(copy)
+        server.Key == TermCopy.FindCandidate(copy)
         || (
             server.IsReadOnly
             && copy.Desired.Find(server.Key) is not null

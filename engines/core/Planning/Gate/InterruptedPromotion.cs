@@ -83,7 +83,7 @@ public sealed record InterruptedPromotion(
     public bool IsStarved(InstanceKey candidate) =>
         IsProtected
         && candidate.Engine != DatabaseEngine.OpenGauss
-        && !HasMovedReplicas
+        && (!HasMovedReplicas || Responding.Exists(member => member.Key == candidate && IsOvertaken(member)))
         && Plan is { Kind: RecoveryKind.DeadPrimary, UsesSemiSync: true }
         && Topology.ReplicasOf(candidate).Count == 0
         && Topology.Members.Values.All(member => member.IsLastCheckValid || member.Key == candidate);

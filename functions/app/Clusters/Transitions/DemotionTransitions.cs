@@ -15,7 +15,7 @@ internal static class DemotionTransitions
         if (
             state is not { ActiveRecovery: null, LastRecovery: { IsAbandoned: true } left }
             || left.Uid != uid
-            || state.Demoted.All(d => d.RecoveryUid != uid)
+            || state.Demoted.All(d => d.RecoveryUid != uid || d.IsStranded)
         )
         {
             return state;

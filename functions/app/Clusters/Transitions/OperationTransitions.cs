@@ -49,7 +49,7 @@ internal static class OperationTransitions
         if (state.ActiveOperation is { } active && active.Uid == outcome.Uid)
         {
             var ended = active.Ended(outcome, now);
-            return (state with { ActiveOperation = null, LastOperation = ended }, ended);
+            return (UnfinishedTransitions.AfterOperation(state, ended), ended);
         }
 
         if (state.LastOperation is not { } last || last.Uid != outcome.Uid)

@@ -210,7 +210,7 @@ internal static class RecoveryTransitions
                                 : d
                         ),
                     ]
-                    : [.. state.Demoted.Where(d => d.RecoveryUid != active.Uid)],
+                    : [.. state.Demoted.Where(d => d.RecoveryUid != active.Uid || d.IsStranded)],
             Detections = [],
         };
     }

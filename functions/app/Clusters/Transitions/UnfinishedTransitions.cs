@@ -1,6 +1,7 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Clusters.Transitions;
@@ -88,6 +89,33 @@ internal static class UnfinishedTransitions
 
         var moved = plan.Steps.Where(step => step.Kind is PlanStepKind.Repoint or PlanStepKind.WaitForApply);
         return Unsettle(Interrupt(closed, moved.Select(step => step.Target)), recovery);
+    }
+
+    /// <summary>
+    /// The decisions in which the running failover can no longer be completed: its old primary has a new term, and its
+    /// candidates rejoin like former primaries.
+    /// </summary>
+    public static ClusterState Reinstate(ClusterState state, IReadOnlyList<InstanceKey> stranded, DateTimeOffset now)
+    {
+        var recovery = state.ActiveRecovery!;
+        var reinstated = state with
+        {
+            Term = state.Term! with { Key = recovery.Failed, At = now, Epoch = recovery.Epoch },
+            Demoted = [.. state.Demoted.Where(demoted => demoted.RecoveryUid != recovery.Uid || demoted.IsStranded)],
+            Unsettled = null,
+        };
+        return Owe(Strand(reinstated, recovery, stranded, now), recovery.Failed, now);
+    }
+
+    /// <summary>The decisions after an operation. A repair that was cut short may have left its replica stopped.</summary>
+    public static ClusterState AfterOperation(ClusterState state, OperationRecord ended)
+    {
+        var closed = state with { ActiveOperation = null, LastOperation = ended };
+        var mayHaveStopped =
+            OperationGate.IsRepair(ended)
+            && ended.Status is OperationStatus.Failed or OperationStatus.Superseded
+            && state.Desired.Find(ended.Request.Instance) is { Source: not null, Seen.IsStarted: true };
+        return mayHaveStopped ? Interrupt(closed, [ended.Request.Instance]) : closed;
     }
 
     /// <summary>Notes that the primary may be read-only by Ham4Db's doing, unless an operator wanted it so.</summary>

@@ -20,6 +20,7 @@ public sealed class DemotedPrimaryFencer(
     EpochSessionFactory sessions,
     RecoveryTimeline timeline,
     DemotionReview review,
+    DetachedTerm detached,
     ReturnedReplicas returned,
     StartThrottle starts,
     Ham4DbOptions options,
@@ -59,7 +60,7 @@ public sealed class DemotedPrimaryFencer(
         }
 
         var verdict = await review.ValidateAsync(demoted, client, cancellationToken);
-        if (verdict != DemotionVerdict.Stands)
+        if (verdict != DemotionVerdict.Stands || await detached.HasNewerTermAsync(demoted.Key))
         {
             return false;
         }

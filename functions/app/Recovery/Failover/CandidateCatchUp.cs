@@ -167,7 +167,7 @@ public sealed class CandidateCatchUp(
         CancellationToken cancellationToken
     ) =>
         candidate.ChangeAsync(
-            "catch-up",
+            RecoveryTimeline.CatchUp,
             step.Description,
             async session =>
             {
@@ -207,7 +207,7 @@ public sealed class CandidateCatchUp(
             );
         }
         await candidate.ChangeAsync(
-            "catch-up",
+            RecoveryTimeline.CatchUp,
             step.Description,
             async session =>
             {

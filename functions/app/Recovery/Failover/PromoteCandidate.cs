@@ -8,6 +8,7 @@ using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 
@@ -27,7 +28,8 @@ public sealed class PromoteCandidate(
     ReplayCheck replay,
     LateArrivals late,
     CommitLockRelease commitLock,
-    PromotionOutcomes promotions
+    PromotionOutcomes promotions,
+    FleetStore store
 )
 {
     // After a lost connection, a second try finds out whether the first one took effect.
@@ -145,7 +147,8 @@ public sealed class PromoteCandidate(
         var watching = engines.For(key).PingAsync(key, FailoverTimeouts.Probe, cancellationToken);
 
         // The primary lock comes before the candidate's, or two managers could each wait for the other's.
-        await (isDone ? Task.CompletedTask : claim.TakenAsync());
+        // Without the store, only that lock shows whether another manager has undone the promotion.
+        await (isDone && store.DetachedSince is null ? Task.CompletedTask : claim.TakenAsync());
         await using var candidate = await sessions.OpenAsync(input.Ticket, key, cancellationToken);
         await watching;
         long? xid = null;

@@ -105,23 +105,32 @@ public sealed class PromotionOutcomes(
     }
 
     /// <summary>
-    /// A manager that restarts while the shared store is down has only its local copy, which may lack the last steps of
-    /// its previous process. It must then assume that the promotion has begun.
+    /// A manager's local copy of the store has only the steps that this process wrote. A process that continues another's
+    /// recovery therefore writes them again, because the store may fail at any moment. If it has failed already, the
+    /// process must assume that the promotion has begun.
     /// </summary>
     public async Task PresumeLostStepsAsync(RecoveryStepInput input, CancellationToken cancellationToken)
     {
-        if (input.Plan is not { } plan || input.PreparedBy is "" || input.PreparedBy == process.Id)
+        if (input.Plan is not { } plan || input.PreparedBy == process.Id || store.Shared is null)
         {
             return;
         }
+
         var steps = await store.Steps.ListAsync(input.Ticket.Uid, cancellationToken);
-        if (
-            store.DetachedSince is null
-            || steps.Exists(step => step.Step == RecoveryTimeline.Promote && step.Target == plan.Candidate)
-        )
+        if (store.DetachedSince is null)
+        {
+            await store.Steps.SaveAllAsync(steps.Where(step => !step.IsDelivery), cancellationToken);
+            return;
+        }
+
+        var isCopied =
+            input.PreparedBy is ""
+            && steps.Exists(step => step.Step is RecoveryTimeline.Fence or RecoveryTimeline.Demote);
+        if (isCopied || steps.Exists(step => step.Step == RecoveryTimeline.Promote && step.Target == plan.Candidate))
         {
             return;
         }
+
         foreach (var step in AdoptionTransitions.PresumeSteps(input.Ticket.Uid, plan, time.GetUtcNow()))
         {
             await store.Steps.SaveAsync(step, cancellationToken);

@@ -26,29 +26,35 @@ public sealed class UndoFailover(
     RecoveryTimeline timeline,
     ReplicationRestarter restarter,
     PromotionOutcomes promotions,
+    Reinstatement reinstatement,
     Ham4DbOptions options,
     TimeProvider time
 )
 {
     /// <summary>Runs the activity. Run twice, it ends the same.</summary>
     [Function(DurableNames.UndoFailover)]
-    public async Task<UndoResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
+    public async Task<UndoResult> RunAsync(
+        [ActivityTrigger] RecoveryStepInput input,
+        [DurableClient] DurableTaskClient client,
+        FunctionContext context
+    )
     {
         var cancellationToken = context.CancellationToken;
         await promotions.PresumeLostStepsAsync(input, cancellationToken);
-        var result = await UndoAsync(input, hasResumed: false, cancellationToken);
+        var result = await UndoAsync(input, hasResumed: false, client, cancellationToken);
         if (result.MayHaveSuccessor || result.Problems.Count == 0)
         {
             return result;
         }
 
         var hasResumed = await selfFencing.ResumeDemotedAsync(input, cancellationToken);
-        return hasResumed ? await UndoAsync(input, hasResumed, cancellationToken) : result;
+        return hasResumed ? await UndoAsync(input, hasResumed, client, cancellationToken) : result;
     }
 
     private async Task<UndoResult> UndoAsync(
         RecoveryStepInput input,
         bool hasResumed,
+        DurableTaskClient client,
         CancellationToken cancellationToken
     )
     {
@@ -107,6 +113,21 @@ public sealed class UndoFailover(
             cancellationToken
         );
         var mayHaveSuccessor = isInDoubt || await HasOtherWriterAsync(topology, old, cancellationToken);
+
+        // The writer may be the starved candidate, whose promotion is then completed instead.
+        isInDoubt |= mayHaveSuccessor && starved.Any(key => !topology.Members[key].IsLastCheckValid);
+
+        // A starved candidate may come back writable, so it is fenced and rejoined like a former primary.
+        var silent = starved.Where(key => !topology.Members[key].IsLastCheckValid);
+        List<InstanceKey> stranded = [.. promoted.Where(key => IsStranded(topology, key)), .. silent];
+        if (!mayHaveSuccessor && !await reinstatement.TryAsync(input.Ticket, stranded, client, cancellationToken))
+        {
+            return new UndoResult(
+                MayHaveSuccessor: true,
+                [$"{old} stays read-only until a majority of the agents has stored its new term."]
+            );
+        }
+
         if (!mayHaveSuccessor && fenced.Contains(old))
         {
             await WithdrawAsync(old, responds: held is not null, cancellationToken);
@@ -133,10 +154,7 @@ public sealed class UndoFailover(
         }
         else if (IsStale(input, topology, primary))
         {
-            // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.
-            var problem =
-                $"{old} has returned without transactions that its replicas have, and stays read-only. Another failover has to replace it.";
-            return new UndoResult(MayHaveSuccessor: true, [problem]) { ReturnedStale = true };
+            return Stale(old);
         }
         else if (primary.Snapshot.IsReadOnly)
         {
@@ -147,30 +165,68 @@ public sealed class UndoFailover(
             );
         }
 
-        if (!mayHaveSuccessor && promoted.Count > 0)
-        {
-            // Without its lease, a primary that the agent starts again would be suspended before it has started.
-            await selfFencing.ReturnLeaseAsync(input, cancellationToken);
-            problems.AddRange(await RestartFence.UndoAsync(engines, timeline, input.Ticket, old, cancellationToken));
-        }
-
         // The replicas stay cut off, or they could acknowledge commits of the old primary that its successor lacks.
         if (isInDoubt)
         {
             return new UndoResult(MayHaveSuccessor: true, problems);
         }
 
-        // A replica whose probe merely timed out is tried too, because nothing else would ever start it again.
-        var replicas = stopped.Where(key =>
-            topology.Members.TryGetValue(key, out var m) && m is { RefusesConnections: false, Snapshot.IsReplica: true }
-        );
-        problems.AddRange(await restarter.RestartAsync(input.Ticket, replicas, cancellationToken));
-        // A starved candidate may come back writable, so it is fenced and rejoined like a former primary.
-        var silent = starved.Where(key => !topology.Members[key].IsLastCheckValid);
-        return new UndoResult(mayHaveSuccessor, problems)
+        // Other managers may withhold the lease that a starting primary needs, so its replicas must not wait for that start.
+        var releasing =
+            mayHaveSuccessor || promoted.Count == 0
+                ? Task.FromResult<IReadOnlyList<string>>([])
+                : ReleaseAsync(input, cancellationToken);
+        await Task.WhenAny(releasing, Task.Delay(FailoverTimeouts.Probe, time, cancellationToken));
+        var restarted = await RestartReplicasAsync(input, topology, stopped, mayHaveSuccessor, cancellationToken);
+        return new UndoResult(mayHaveSuccessor, [.. problems, .. await releasing, .. restarted])
         {
-            Stranded = [.. promoted.Where(key => IsStranded(topology, key)), .. silent],
+            Stranded = stranded,
         };
+    }
+
+    private async Task<IReadOnlyList<string>> ReleaseAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    {
+        // Without its lease, a primary that the agent starts again would be suspended before it has started.
+        await selfFencing.ReturnLeaseAsync(input, cancellationToken);
+        return await RestartFence.UndoAsync(engines, timeline, input.Ticket, input.Request.Primary, cancellationToken);
+    }
+
+    private async Task<IReadOnlyList<string>> RestartReplicasAsync(
+        RecoveryStepInput input,
+        ClusterTopology topology,
+        IReadOnlySet<InstanceKey> stopped,
+        bool mayHaveSuccessor,
+        CancellationToken cancellationToken
+    )
+    {
+        // An abandoned failover may have stopped the witnesses of this one, and commits may be waiting for them.
+        var inherited = input
+            .Request.Witnesses.Except(topology.ReceiversOf(input.Request.Primary))
+            .Where(key => !mayHaveSuccessor && topology.SourceOf(key) is { HoldsProtectedTerm: true });
+
+        // A replica whose probe merely timed out is tried too, because nothing else would ever start it again.
+        var replicas = stopped
+            .Union(inherited)
+            .Where(key =>
+                topology.Members.TryGetValue(key, out var m)
+                && m is { RefusesConnections: false, Snapshot.IsReplica: true }
+            );
+
+        // A candidate that has caught up from a sibling would stay below it, where it acknowledges no commit.
+        var fetching = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.CatchUp, cancellationToken);
+        var moved = replicas
+            .Intersect(fetching)
+            .Where(key => !mayHaveSuccessor && IsBelowSibling(input, topology, key))
+            .ToList();
+        return await restarter.RestartAsync(input, replicas, cancellationToken, moved);
+    }
+
+    // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.
+    private static UndoResult Stale(InstanceKey old)
+    {
+        var problem =
+            $"{old} has returned without transactions that its replicas have, and stays read-only. Another failover has to replace it.";
+        return new UndoResult(MayHaveSuccessor: true, [problem]) { ReturnedStale = true };
     }
 
     // The next failover waits for this undo, so a lost host gets little time. The reconciler withdraws again on its return.
@@ -204,6 +260,12 @@ public sealed class UndoFailover(
         };
         return staysClosed && OlderState.HasLostTransactions(topology, old, input.Request.Process);
     }
+
+    private static bool IsBelowSibling(RecoveryStepInput input, ClusterTopology topology, InstanceKey key) =>
+        topology.Members[key].Snapshot.Replication is { UsesGtid: true }
+        && input.Request.Replicas.Contains(key)
+        && topology.SourceOf(key) is { } source
+        && input.Request.Replicas.Contains(source.Key);
 
     private static bool IsStranded(ClusterTopology topology, InstanceKey candidate) =>
         topology.Members.GetValueOrDefault(candidate)

@@ -13,6 +13,7 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 public sealed class EpochSessionFactory(
     EngineRegistry engines,
     AgentDirectory agents,
+    AgentTerms terms,
     FleetStore store,
     RecoveryTimeline timeline,
     SupersededSessions superseded,
@@ -94,13 +95,29 @@ public sealed class EpochSessionFactory(
         OpenAsync(ticket, key, endsOwn: true, InCharge(ticket), cancellationToken);
 
     private Func<CancellationToken, Task<ClusterState>> InCharge(EpochTicket ticket) =>
-        cancellationToken => EpochSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+        async cancellationToken =>
+        {
+            var state = await EpochSession.EnsureInChargeAsync(store, ticket, cancellationToken);
+            return await IsOvertakenAsync(ticket.ClusterId, state)
+                ? throw new RecoverySupersededException(
+                    $"The agents know of a newer recovery than {ticket.Uid} (epoch {ticket.Epoch}). Nothing was changed."
+                )
+                : state;
+        };
+
+    // A local copy of the store never shows another manager's epoch, so a manager that has paused must ask the agents.
+    private async Task<bool> IsOvertakenAsync(string clusterId, ClusterState state) =>
+        store.DetachedSince is not null
+        && state.Term is { IsProtected: true }
+        && await terms.ReadEpochAsync(clusterId, state, FailoverTimeouts.LockConfirmationAge) > state.Epoch;
 
     private Func<CancellationToken, Task<ClusterState>> While(string clusterId, Func<ClusterState, string?> whyNot) =>
         async cancellationToken =>
         {
             var state = await store.States.GetAsync(clusterId, cancellationToken);
-            return whyNot(state) is { } reason ? throw new InstanceOperationException(reason) : state;
+            var reason = whyNot(state)
+                ?? (await IsOvertakenAsync(clusterId, state) ? "The agents know of a newer recovery." : null);
+            return reason is null ? state : throw new InstanceOperationException(reason);
         };
 
     private async Task<IInstanceSession> ConnectAsync(InstanceKey key, CancellationToken cancellationToken)

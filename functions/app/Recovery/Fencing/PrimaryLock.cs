@@ -72,7 +72,8 @@ public sealed class PrimaryLock(
             .Where(m => m.IsLastCheckValid)
             .Select(m => new InstanceLock(m.Key, doubtful.Contains(m.Key), ticket, engines));
         var keys = servers.ConvertAll(m => m.Key);
-        if (store.DetachedSince is not null && state.Term is { IsProtected: true })
+        var isContinued = store.Shared is not null && state.Work is { Handovers: > 0 } or { Request.IsResumed: true };
+        if ((store.DetachedSince is not null || isContinued) && state.Term is { IsProtected: true })
         {
             return new ClusterLocks([.. locks], voters.Count, () => ReplaceTermAsync(ticket, state, keys));
         }
@@ -81,7 +82,7 @@ public sealed class PrimaryLock(
         return new ClusterLocks([.. locks], voters.Count, () => saving);
     }
 
-    // Without the store, only the locks keep another manager from promoting between this read and this write.
+    // Only the locks keep a manager without the store from beginning a term between this read and this write.
     private async Task<bool> ReplaceTermAsync(EpochTicket ticket, ClusterState state, List<InstanceKey> servers)
     {
         var copy = await terms.ReadLatestAsync(ticket.ClusterId, state, servers, AgentTerms.ReadTimeout);

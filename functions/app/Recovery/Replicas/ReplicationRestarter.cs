@@ -6,29 +6,46 @@ using Ham4Db.Functions.State.Recovery;
 namespace Ham4Db.Functions.Recovery.Replicas;
 
 /// <summary>Undoes the cutting off of replicas when a recovery does not go on.</summary>
-public sealed class ReplicationRestarter(EpochSessionFactory guard)
+public sealed class ReplicationRestarter(EpochSessionFactory guard, ReplicaStart start)
 {
-    /// <summary>Starts replication on the given replicas.</summary>
+    /// <summary>Starts replication on replicas of the recovered server. Those that were <paramref name="moved"/> return to it first.</summary>
     /// <returns>What went wrong, a sentence each.</returns>
     public async Task<IReadOnlyList<string>> RestartAsync(
-        EpochTicket ticket,
+        RecoveryStepInput input,
         IEnumerable<InstanceKey> replicas,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        IReadOnlyCollection<InstanceKey>? moved = null
     )
     {
-        var problems = await Task.WhenAll(replicas.Select(key => RestartAsync(ticket, key, cancellationToken)));
+        var problems = await Task.WhenAll(
+            replicas.Select(key => RestartAsync(input, key, moved?.Contains(key) == true, cancellationToken))
+        );
         return [.. problems.OfType<string>()];
     }
 
-    private async Task<string?> RestartAsync(EpochTicket ticket, InstanceKey key, CancellationToken cancellationToken)
+    private async Task<string?> RestartAsync(
+        RecoveryStepInput input,
+        InstanceKey key,
+        bool wasMoved,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            await using var replica = await guard.OpenAsync(ticket, key, cancellationToken);
+            await using var replica = await guard.OpenAsync(input.Ticket, key, cancellationToken);
             await replica.ChangeAsync(
                 RecoveryTimeline.Restart,
                 $"Start replication on {key} again, because the recovery was aborted.",
-                session => session.StartReplicationAsync(cancellationToken),
+                async session =>
+                {
+                    if (wasMoved)
+                    {
+                        await session.StopReplicationAsync(cancellationToken);
+                        await session.RepointAsync(input.Request.Primary, new RepointOptions(), cancellationToken);
+                    }
+
+                    await start.RunAsync(session, input.Request.Primary, cancellationToken);
+                },
                 cancellationToken
             );
             return null;

@@ -21,6 +21,7 @@ public sealed class SwitchoverUndo(
     TopologyReader reader,
     RepointReplicas replicas,
     ReplicationRestarter restarter,
+    ReplicaStart start,
     PromotionOutcomes promotions,
     WriteFence fence,
     RouterHolds routers,
@@ -89,7 +90,7 @@ public sealed class SwitchoverUndo(
             // The rest of the undo needs the store, and commits may be waiting for the candidate.
             if (!recording.IsCompletedSuccessfully)
             {
-                await ResumeCandidateAsync(input.Ticket, input.Plan.Candidate!.Value);
+                await ResumeCandidateAsync(input);
             }
 
             await recording;
@@ -103,23 +104,32 @@ public sealed class SwitchoverUndo(
     /// <summary>Undoes everything that can be undone. The switchover must have closed its sessions.</summary>
     public async Task<PromotionResult> RunAsync(RecoveryStepInput input, string cause)
     {
-        var (key, old) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
+        var old = input.Plan!.OldPrimary;
         var steps = await store.Steps.ListAsync(input.Ticket.Uid, CancellationToken.None);
         if (!steps.Exists(step => step.Step == RecoveryTimeline.Demote))
         {
             return PromotionResult.Of(StepResult.NotDone(await MoveBackAsync(input, cause)));
         }
 
+        // Managers without the store take a free lock for an abandoned switchover, so it is held until the undo ends.
+        var isReopened = steps.Exists(step => step.Step == RecoveryTimeline.UndoDemotion && step.HasSucceeded());
+        await using var claim = isReopened
+            ? null
+            : primaryLock.Begin(input.Ticket, doubtful: [], CancellationToken.None);
         try
         {
-            var isReopened = steps.Exists(step => step.Step == RecoveryTimeline.UndoDemotion && step.HasSucceeded());
-            var doubt = isReopened ? null : await ReopenIfSafeAsync(input);
+            var doubt = claim is null ? null : await ReopenIfSafeAsync(input, claim);
             if (doubt is not null)
             {
                 return PromotionResult.Of(StepResult.Unknown($"{cause} {doubt}"));
             }
 
             cause = $"{cause} The switchover was undone, and {old} accepts writes again.";
+        }
+        catch (RecoverySupersededException exception)
+        {
+            // The replicas are in another recovery's hands, which may have stopped them on purpose.
+            return PromotionResult.Of(StepResult.Unknown($"{cause} This could not be undone: {exception.Message}"));
         }
         catch (Exception exception) when (IsExpected(exception))
         {
@@ -129,7 +139,7 @@ public sealed class SwitchoverUndo(
         // The old primary's commits may need the acknowledgments of any of them.
         var waking = WakeStandbysAsync(input, steps);
         var movingBack = MoveBackAsync(input, cause);
-        var (isStranded, problems) = await ResumeCandidateAsync(input.Ticket, key);
+        var (isStranded, problems) = await ResumeCandidateAsync(input);
         await waking;
         var undone = PromotionResult.Of(StepResult.NotDone(string.Join(' ', [await movingBack, .. problems])));
         return undone with { IsStranded = isStranded };
@@ -139,7 +149,7 @@ public sealed class SwitchoverUndo(
         exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException;
 
     /// <returns>Why the old primary stays read-only; null if it was reopened.</returns>
-    private async Task<string?> ReopenIfSafeAsync(RecoveryStepInput input)
+    private async Task<string?> ReopenIfSafeAsync(RecoveryStepInput input, PrimaryClaim claim)
     {
         var (key, old) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
         var promotion = await promotions.ResolveAsync(input, key, CancellationToken.None);
@@ -148,7 +158,6 @@ public sealed class SwitchoverUndo(
             return $"{key} is writable, or cannot be checked, or its promotion may still complete: {old} stays read-only.";
         }
 
-        await using var claim = primaryLock.Begin(input.Ticket, doubtful: [], CancellationToken.None);
         await claim.TakenAsync();
         var foreign = await FindForeignPromotionAsync(input, claim, begun: null, CancellationToken.None);
         if (foreign is not null)
@@ -157,7 +166,7 @@ public sealed class SwitchoverUndo(
         }
 
         // If the switchover's manager is gone, only a replica can renew the write lease that the old primary needs.
-        background.Track(ResumeCandidateAsync(input.Ticket, key));
+        background.Track(ResumeCandidateAsync(input));
         await ReopenAsync(input, claim);
         return null;
     }
@@ -206,20 +215,18 @@ public sealed class SwitchoverUndo(
         await fence.ResumeEventsAsync(input.Ticket, old, CancellationToken.None);
     }
 
-    private async Task<(bool IsStranded, IReadOnlyList<string> Problems)> ResumeCandidateAsync(
-        EpochTicket ticket,
-        InstanceKey key
-    )
+    private async Task<(bool IsStranded, IReadOnlyList<string> Problems)> ResumeCandidateAsync(RecoveryStepInput input)
     {
+        var key = input.Plan!.Candidate!.Value;
         try
         {
-            await using var candidate = await sessions.ReplaceAsync(ticket, key, CancellationToken.None);
+            await using var candidate = await sessions.ReplaceAsync(input.Ticket, key, CancellationToken.None);
             await candidate.EnsureInChargeAsync(CancellationToken.None);
             var snapshot = await candidate.Session.ProbeAsync(CancellationToken.None);
             if (snapshot.IsReplica)
             {
                 await candidate.FollowUpAsync(
-                    session => session.StartReplicationAsync(CancellationToken.None),
+                    session => start.RunAsync(session, input.Plan.OldPrimary, CancellationToken.None),
                     CancellationToken.None
                 );
             }
@@ -294,6 +301,6 @@ public sealed class SwitchoverUndo(
     {
         var stopped = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.StopReceiver, CancellationToken.None);
         var moved = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Repoint, CancellationToken.None);
-        return await restarter.RestartAsync(input.Ticket, stopped.Except(moved), CancellationToken.None);
+        return await restarter.RestartAsync(input, stopped.Except(moved), CancellationToken.None);
     }
 }

@@ -52,6 +52,10 @@ public static class TermCopy
         HasUnknownChange(copy, state)
         && (PromotionOf(copy) > PromotionOf(state) || FindOpenChange(copy)?.Plan is not null);
 
+    /// <summary>Whether nothing may be decided before the agents' copy is adopted.</summary>
+    public static bool Supersedes(ClusterState copy, ClusterState state) =>
+        HasUnknownChange(copy, state) || IsAhead(copy, state) || HasEnded(copy, state);
+
     /// <summary>Whether the copy has a later epoch, other than from repeating a change that the decisions have settled.</summary>
     public static bool IsAhead(ClusterState copy, ClusterState state) =>
         VersionOf(copy).Epoch > state.Epoch
@@ -76,6 +80,10 @@ public static class TermCopy
             .Values.OfType<ClusterState>()
             .Where(copy => copy.Term is not null && IsNewer(copy, state))
             .MaxBy(RankOf);
+
+    /// <summary>The server that an unfinished change of the primary may have promoted.</summary>
+    public static InstanceKey? FindCandidate(ClusterState copy) =>
+        (copy.ActiveRecovery ?? copy.Unsettled?.Recovery)?.Plan?.Candidate;
 
     /// <summary>The decisions with a revision that replaces a copy of the same epoch.</summary>
     public static ClusterState Succeeding(ClusterState? copy, ClusterState state) =>
@@ -123,6 +131,15 @@ public static class TermCopy
     private static (long Promotion, (long, long) Version) RankOf(ClusterState state) =>
         (PromotionOf(state), VersionOf(state));
 
+    // The manager that ran the change has undone it, and the decisions still have it as running or in doubt.
+    private static bool HasEnded(ClusterState copy, ClusterState state) =>
+        FindOpenChange(state) is { } change
+        && FindOpenChange(copy) is null
+        && PromotionOf(copy) == PromotionOf(state)
+        && copy.LastRecovery is { IsAbandoned: false } last
+        && last.Uid == change.Uid
+        && last.Epoch >= change.Epoch;
+
     private static long PromotionOf(ClusterState state) => state.Term?.Epoch ?? 0;
 
     private static RecoveryRecord? FindOpenChange(ClusterState state) =>
@@ -145,7 +162,8 @@ public static class TermCopy
             ? known.Plan is not null || change.Plan is null
             : state.RecentRecoveries.Any(recent => recent.Uid == change.Uid);
 
-    private static List<InstanceKey> MembersOf(ClusterState state) =>
+    /// <summary>The servers whose agents keep the term.</summary>
+    internal static List<InstanceKey> MembersOf(ClusterState state) =>
         [
             .. state
                 .Desired.Members.Select(member => member.Key)

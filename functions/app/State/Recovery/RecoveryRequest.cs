@@ -108,6 +108,9 @@ public sealed record RecoveryRequest : StoredRecord
     /// <summary>The primary is read-only because it has restarted, and not by an operator's choice.</summary>
     public bool FollowsRestart { get; init; }
 
+    /// <summary>The primary has restarted as a replica, so it has written no log that could overwrite its replicas'.</summary>
+    public bool IsReverted { get; init; }
+
     /// <summary>How long a switchover may stop writes; null for the cluster's budget.</summary>
     public int? BudgetMilliseconds { get; init; }
 

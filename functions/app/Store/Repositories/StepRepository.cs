@@ -12,6 +12,13 @@ public sealed class StepRepository(ITableStore store)
     public Task SaveAsync(RecoveryStepRecord step, CancellationToken cancellationToken) =>
         _recoverySteps.UpsertAsync(step.Uid, KeyOf(step), step, cancellationToken);
 
+    /// <summary>Writes steps of one recovery together.</summary>
+    public Task SaveAllAsync(IEnumerable<RecoveryStepRecord> steps, CancellationToken cancellationToken) =>
+        _recoverySteps.WriteBatchAsync(
+            [.. steps.Select(step => new RowWrite(WriteKind.Upsert, step.Uid, KeyOf(step), FleetJson.Write(step)))],
+            cancellationToken
+        );
+
     /// <summary>Removes a step that was recorded in advance.</summary>
     public Task RemoveAsync(RecoveryStepRecord step, CancellationToken cancellationToken) =>
         _recoverySteps.RemoveAsync(step.Uid, KeyOf(step), cancellationToken);
