@@ -20,6 +20,20 @@ public sealed class KeptScenarioTests(SharedPlayer shared) : IClassFixture<Share
         Assert.True(result.Violations.Count == 0, string.Join('\n', result.Transcript));
     }
 
+    // Whether these rounds meet their race depends on the timing, which every change of the product shifts.
+    [Theory]
+    [InlineData("undo-begins-a-term.json")]
+    [InlineData("merge-keeps-later-demotion.json")]
+    [InlineData("lost-store-keeps-one-cluster.json")]
+    public void A_kept_race_has_no_violation_with_other_timings(string file)
+    {
+        var scenario = Scenario.Read(Sources.PathOf($"kept/{file}"));
+
+        Assert.All(Enumerable.Range(1, 6), seed =>
+            Assert.Empty(shared.Player.Play(scenario with { Seed = seed }).Violations)
+        );
+    }
+
     // The judge allows a failover 20 s, in which the other manager would have acted anyway.
     [Fact]
     public void A_manager_with_a_full_disk_hands_its_clusters_over_before_they_fail()
