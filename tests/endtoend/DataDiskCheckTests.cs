@@ -91,25 +91,6 @@ public sealed class DataDiskCheckTests
         Assert.Equal(1, checker.MaxSimultaneouslyWritable);
     }
 
-    [Theory]
-    [InlineData(80, true)]
-    [InlineData(24, false)]
-    public async Task The_reserve_makes_room_once_and_is_not_taken_from_a_small_disk(int megabytes, bool hasReserve)
-    {
-        await using var disk = await MakeAsync(() => SmallDisk.CreateAsync(megabytes, Cancelled));
-        var options = new Ham4DbOptions { DataFolder = disk.Folder };
-        var reserve = new DiskReserve(options, TimeProvider.System);
-        var check = new DataDiskCheck(options, TimeProvider.System);
-        reserve.Keep();
-        disk.Fill();
-        Assert.NotNull(check.WhyNot());
-
-        Assert.Equal(hasReserve, reserve.TrySpend());
-
-        Assert.Equal(hasReserve, check.WhyNot() is null);
-        Assert.False(reserve.TrySpend());
-    }
-
     private static async Task<T> MakeAsync<T>(Func<Task<T>> make)
     {
         try

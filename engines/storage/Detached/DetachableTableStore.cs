@@ -8,9 +8,6 @@ namespace Ham4Db.Storage;
 /// </summary>
 public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDisposable
 {
-    // Positions in the shared store are the same for all managers, until this one has been disconnected once.
-    private const int GenerationBits = 44;
-
     /// <summary>After so long without an answer the copy is used. A store whose own primary is replaced may take no longer.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
@@ -87,6 +84,8 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     /// <inheritdoc/>
     public bool IsImmediate => true;
 
+    private FeedGeneration Generation => new(Interlocked.Read(ref _generation));
+
     /// <inheritdoc/>
     public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct) =>
         ReadAsync(store => store.GetAsync(table, partitionKey, rowKey, ct));
@@ -141,28 +140,11 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     /// <inheritdoc/>
     public async ValueTask<long> GetPositionAsync(CancellationToken ct) =>
-        await ReadFeedAsync(async store =>
-        {
-            var generation = Interlocked.Read(ref _generation);
-            return (generation << GenerationBits) | await ((IChangeFeed)store).GetPositionAsync(ct);
-        });
+        await ReadFeedAsync(async store => await Generation.GetPositionAsync((IChangeFeed)store, ct));
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<RowChange>?> ReadAsync(long after, int limit, CancellationToken ct) =>
-        await ReadFeedAsync(async store =>
-        {
-            var generation = Interlocked.Read(ref _generation);
-            if (after >> GenerationBits != generation)
-            {
-                return null;
-            }
-            var changes = await ((IChangeFeed)store).ReadAsync(after & ((1L << GenerationBits) - 1), limit, ct);
-            return generation == 0
-                ? changes
-                : changes
-                    ?.Select(change => change with { Position = (generation << GenerationBits) | change.Position })
-                    .ToList();
-        });
+        await ReadFeedAsync(async store => await Generation.ReadAsync((IChangeFeed)store, after, limit, ct));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

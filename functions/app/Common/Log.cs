@@ -73,4 +73,14 @@ internal static partial class Log
 
     [LoggerMessage(1019, LogLevel.Critical, "A decision about cluster {ClusterId} was not stored")]
     public static partial void DecisionRefused(ILogger logger, Exception exception, string clusterId);
+
+    [LoggerMessage(
+        1020,
+        LogLevel.Critical,
+        "The data directory cannot be written. Protected clusters are managed from memory; do not restart this manager until it has saved that state"
+    )]
+    public static partial void WorkingInMemory(ILogger logger);
+
+    [LoggerMessage(1021, LogLevel.Warning, "The state that was kept in memory is saved in the store")]
+    public static partial void MemorySaved(ILogger logger);
 }

@@ -119,7 +119,7 @@ public static class ServiceRegistration
         services.AddSingleton<EngineRegistry>();
         services.AddSingleton<FleetStore>();
         services.AddSingleton<DataDiskCheck>();
-        services.AddSingleton<DiskReserve>();
+        services.AddSingleton<MemoryFallback>();
         services.AddSingleton<ServiceMetrics>();
         services.TryAddSingleton<IHostQueues, NoQueueMetrics>();
         services.AddSingleton<TopologyReader>();
@@ -227,7 +227,13 @@ public static class ServiceRegistration
                 provider.GetRequiredService<ILogger<ManagerHeartbeats>>(),
                 provider.GetRequiredService<TimeProvider>()
             )
-            : TableStoreFactory.Open(connection);
+            : OpenAlone(connection, provider.GetRequiredService<TimeProvider>());
+    }
+
+    private static ITableStore OpenAlone(string connection, TimeProvider time)
+    {
+        var store = TableStoreFactory.Open(connection);
+        return store is SqliteTableStore ? new BufferedTableStore(store, time) : store;
     }
 
     // A store on a managed cluster must be found on a primary that joined after the store's address was written.

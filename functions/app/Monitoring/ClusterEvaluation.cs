@@ -33,7 +33,7 @@ public sealed class ClusterEvaluation(
     StartThrottle starts,
     TopologyReader reader,
     DataDiskCheck disk,
-    DiskReserve reserve,
+    FleetStore store,
     Ham4DbOptions options,
     TimeProvider time,
     ILogger<ClusterEvaluation> logger
@@ -116,7 +116,7 @@ public sealed class ClusterEvaluation(
         await stale.RunAsync(topology, findings, cancellationToken);
 
         // What began now would go on when there is room, by what was seen long before.
-        if (WhyNoRoom(findings) is { } reason)
+        if (WhyNoRoom() is { } reason)
         {
             if (
                 findings.FirstOrDefault(f => f.Action != FindingAction.None) is { } finding
@@ -164,23 +164,8 @@ public sealed class ClusterEvaluation(
         await stalls.CheckAsync(record, client, cancellationToken);
     }
 
-    private string? WhyNoRoom(IReadOnlyList<Finding> findings)
-    {
-        var reason = disk.WhyNotLately();
-        if (cluster.State.Term is not { IsProtected: true })
-        {
-            return reason;
-        }
-
-        reserve.Keep();
-        var isNeeded =
-            reason is not null
-            && (
-                cluster.State.ActiveRecovery is not null
-                || findings.Any(finding => finding.Action is FindingAction.RecoverPrimary or FindingAction.MakeWritable)
-            );
-        return isNeeded && reserve.TrySpend() ? disk.WhyNot() : reason;
-    }
+    private string? WhyNoRoom() =>
+        store.IsInMemory && cluster.State.Term is { IsProtected: true } ? null : disk.WhyNotLately();
 
     private ClusterTopology Compose(Func<ClusterMember, ClusterMember> change) =>
         reader.Compose(cluster.Id, [.. cluster.Members.Select(change)], cluster.State);

@@ -11,7 +11,8 @@ public sealed class ProbeTimer(
     ShardCoordinator probing,
     ManagerHeartbeats managers,
     Leadership lead,
-    OutboundDelivery side
+    OutboundDelivery side,
+    MemoryFallback fallback
 )
 {
     /// <summary>Runs one tick.</summary>
@@ -22,6 +23,7 @@ public sealed class ProbeTimer(
         FunctionContext context
     )
     {
+        fallback.Begin(context.CancellationToken);
         managers.Beat(context.CancellationToken);
         if (lead.IsOurs)
         {

@@ -3,6 +3,7 @@ using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.State.Agents;
 using Ham4Db.Functions.State.Managers;
+using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Readiness;
 
@@ -12,6 +13,7 @@ public sealed class OwnParts(
     MisdirectedAgents misdirected,
     ManagerHeartbeats managers,
     OwnCertificates certificates,
+    FleetStore store,
     TimeProvider time
 )
 {
@@ -40,6 +42,15 @@ public sealed class OwnParts(
 
     private IEnumerable<CheckLine> CheckManagers()
     {
+        if (store.IsInMemory)
+        {
+            yield return new(
+                CheckTopic.Managers,
+                CheckStatus.Warn,
+                "The manager cannot write to its store, and keeps its state in memory. Free disk space there, or restore the permissions.",
+                ShowManagers
+            );
+        }
         foreach (var manager in managers.Missing)
         {
             yield return new(

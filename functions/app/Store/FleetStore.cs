@@ -74,6 +74,12 @@ public sealed class FleetStore
     /// <summary>The store that managers share, if it has a local copy; otherwise null.</summary>
     public DetachableTableStore? Shared => _store as DetachableTableStore;
 
+    /// <summary>The file of a single manager; otherwise null.</summary>
+    public BufferedTableStore? Local => _store as BufferedTableStore;
+
+    /// <summary>Whether changes are kept in memory, because that file cannot be written.</summary>
+    public bool IsInMemory => Local is { IsBuffering: true };
+
     /// <summary>Longest pause between heartbeats of a cluster in which nothing changes: none in a local store, where writes cost next to nothing.</summary>
     public TimeSpan HeartbeatInterval { get; }
 

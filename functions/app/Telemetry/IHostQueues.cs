@@ -5,4 +5,7 @@ public interface IHostQueues
 {
     /// <summary>The queues; null where the host does not tell.</summary>
     IReadOnlyList<WorkQueue>? Read();
+
+    /// <summary>Allows the host to keep its queues and orchestrations in memory while its disk cannot be written.</summary>
+    void AllowMemory(bool isAllowed);
 }

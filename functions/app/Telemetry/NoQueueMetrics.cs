@@ -4,4 +4,6 @@ namespace Ham4Db.Functions.Telemetry;
 internal sealed class NoQueueMetrics : IHostQueues
 {
     public IReadOnlyList<WorkQueue>? Read() => null;
+
+    public void AllowMemory(bool isAllowed) { }
 }

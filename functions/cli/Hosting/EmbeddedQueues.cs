@@ -8,4 +8,6 @@ internal sealed class EmbeddedQueues(RuntimeQueues queues) : IHostQueues
 {
     public IReadOnlyList<WorkQueue> Read() =>
         [.. queues.Read().Select(queue => new WorkQueue(queue.Name, queue.Waiting, queue.Later, queue.Oldest))];
+
+    public void AllowMemory(bool isAllowed) => queues.AllowMemory(isAllowed);
 }

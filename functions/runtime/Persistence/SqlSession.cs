@@ -7,6 +7,8 @@ internal sealed class SqlSession(SqliteConnection connection) : IDisposable
 {
     private readonly Dictionary<string, SqliteCommand> commands = new(StringComparer.Ordinal);
 
+    private SqliteConnection Connection => connection;
+
     public int Execute(string sql, params ReadOnlySpan<object?> arguments) => Prepare(sql, arguments).ExecuteNonQuery();
 
     public List<T> Query<T>(string sql, Func<SqliteDataReader, T> map, params ReadOnlySpan<object?> arguments)
@@ -22,6 +24,9 @@ internal sealed class SqlSession(SqliteConnection connection) : IDisposable
 
     public long Scalar(string sql, params ReadOnlySpan<object?> arguments) =>
         Prepare(sql, arguments).ExecuteScalar() is long value ? value : 0;
+
+    /// <summary>Replaces the content of another database with that of this one, in one transaction.</summary>
+    public void CopyTo(SqlSession target) => connection.BackupDatabase(target.Connection);
 
     public void Dispose()
     {

@@ -106,6 +106,9 @@ internal sealed class Manager(Site site, string name) : Daemon(site.World, site.
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "writer")]
     private static extern ref SqlSession WriterOf(DurableStore store);
 
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "memory")]
+    private static extern ref SqlSession? MemoryOf(DurableStore store);
+
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "readers")]
     private static extern ref ConcurrentBag<SqlSession> ReadersOf(DurableStore store);
 
@@ -148,6 +151,7 @@ internal sealed class Manager(Site site, string name) : Daemon(site.World, site.
             ReadersOf(store).ToList().ForEach(reader => reader.Dispose());
             ReadersOf(store).Clear();
             WriterOf(store).Dispose();
+            MemoryOf(store)?.Dispose();
             LockOf(store).Dispose();
             _service!.Services.GetRequiredService<ServiceMetrics>().Dispose();
         }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Ham4Db.Agents;
+using Ham4Db.Cli.Hosting;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.PostgreSql.SetBack;
 using Ham4Db.Functions.Api;
@@ -11,6 +12,7 @@ using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Managers.Leases;
 using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Telemetry;
 using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Queues;
 using Ham4Db.Simulator.Agents;
@@ -44,6 +46,7 @@ internal sealed class ManagerServices(Site site, Manager manager, SimProcess pro
         services.AddSingleton(OpenStore);
         services.AddSingleton<INameService, NoNameServer>();
         services.AddSingleton<IShardQueue, ShardQueue>();
+        services.AddSingleton<IHostQueues, EmbeddedQueues>();
         services.AddSingleton<PortCheck>(new SimPortCheck(site, process));
         services.AddEmbeddedRuntime([], manager.DataFolder).AddSingleton(Functions);
         services.AddHam4Db(options);
@@ -64,7 +67,7 @@ internal sealed class ManagerServices(Site site, Manager manager, SimProcess pro
         var local = new LocalStore(World, manager.Tables, manager.Host);
         if (site.Store is not { } shared)
         {
-            return local;
+            return new BufferedTableStore(local, process.Clock);
         }
 
         var logger = services.GetRequiredService<ILogger<ManagerHeartbeats>>();

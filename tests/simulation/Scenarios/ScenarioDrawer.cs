@@ -9,6 +9,9 @@ internal sealed class ScenarioDrawer(Dice dice)
     /// <summary>The seeds from this one on draw the recommended layout, with the store on the cluster.</summary>
     public const int FirstRecommendedSeed = 200_000_000;
 
+    /// <summary>The seeds from this one on draw protected clusters whose manager fails during a change of the primary.</summary>
+    public const int FirstInterruptedSeed = 300_000_000;
+
     // The managers read a router each second.
     private const int RouterGapLead = 2000;
 
@@ -17,6 +20,7 @@ internal sealed class ScenarioDrawer(Dice dice)
         var drawer = new ScenarioDrawer(new Dice(seed));
         var scenario = seed switch
         {
+            >= FirstInterruptedSeed => drawer.DrawInterrupted(seed),
             >= FirstRecommendedSeed => drawer.DrawRecommended(seed),
             >= FirstPlacedSeed => drawer.DrawPlaced(seed),
             _ => drawer.DrawFaults(seed, drawer.DrawSetup()),
@@ -42,14 +46,23 @@ internal sealed class ScenarioDrawer(Dice dice)
         return scenario with { Faults = [gap, later, .. scenario.Faults.Skip(1)] };
     }
 
-    private Scenario DrawRecommended(int seed)
+    private Scenario DrawInterrupted(int seed)
     {
-        var setup = DrawProtected(dice.OneOf(SimEngine.MySql, SimEngine.MariaDb, SimEngine.PostgreSql)) with
+        var setup = dice.Chance(30) ? DrawRecommendedSetup() : DrawProtected(dice.OneOf(Enum.GetValues<SimEngine>()));
+        return new(seed, setup, new InterruptionDrawer(dice, setup).Draw());
+    }
+
+    private Setup DrawRecommendedSetup() =>
+        DrawProtected(dice.OneOf(SimEngine.MySql, SimEngine.MariaDb, SimEngine.PostgreSql)) with
         {
             Managers = 3,
             HostsStore = true,
             HasRouter = true,
         };
+
+    private Scenario DrawRecommended(int seed)
+    {
+        var setup = DrawRecommendedSetup();
         Scenario scenario;
         do
         {

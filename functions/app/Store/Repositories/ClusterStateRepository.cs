@@ -52,7 +52,16 @@ public sealed class ClusterStateRepository(ITableStore store, ChangeFeedCache? c
         ClusterState state,
         string? version,
         CancellationToken cancellationToken
-    ) => await _decisions.TrySaveAsync(clusterId, state, version, cancellationToken) is not null;
+    )
+    {
+        if (store is BufferedTableStore { IsBuffering: true } && state.Term is not { IsProtected: true })
+        {
+            throw new StoreUnavailableException(
+                "The store cannot be written, and no agents keep the decisions of an unprotected cluster."
+            );
+        }
+        return await _decisions.TrySaveAsync(clusterId, state, version, cancellationToken) is not null;
+    }
 
     /// <summary>Removes decisions unless somebody decided since they were read.</summary>
     public Task TryRemoveAsync(string clusterId, string version, CancellationToken cancellationToken) =>

@@ -1,0 +1,71 @@
+using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Telemetry;
+using Ham4Db.Storage;
+
+namespace Ham4Db.Functions.Monitoring;
+
+/// <summary>
+/// Lets the only manager continue in memory while its data directory takes no writes. If it dies in that time, its store
+/// goes back as after a restore. Only a protected cluster survives that, because its agents keep the term.
+/// </summary>
+public sealed class MemoryFallback(
+    FleetStore store,
+    DataDiskCheck disk,
+    IHostQueues host,
+    BackgroundTasks background,
+    ILogger<MemoryFallback> logger
+)
+{
+    private Task _checking = Task.CompletedTask;
+
+    /// <summary>Starts a check unless one is running. A monitor cannot do that, because its own write may have stalled.</summary>
+    public void Begin(CancellationToken cancellationToken)
+    {
+        if (store.Local is { } local && _checking.IsCompleted)
+        {
+            _checking = local.IsBuffering ? TryEndAsync(local) : StartIfNeededAsync(local, cancellationToken);
+            background.Observe(_checking);
+        }
+    }
+
+    private async Task StartIfNeededAsync(BufferedTableStore local, CancellationToken cancellationToken)
+    {
+        if (!local.IsFailing && !disk.WasFull)
+        {
+            return;
+        }
+        var states = await store
+            .States.ListAsync(cancellationToken)
+            .ToLookupAsync(
+                row => row.State.Term is { IsProtected: true },
+                row => row.State,
+                cancellationToken: cancellationToken
+            );
+
+        // The steps of an unprotected cluster's recovery are the only record of what it has changed.
+        if (states[true].Any() && states[false].All(state => state.ActiveRecovery is null))
+        {
+            await local.BufferAsync();
+            host.AllowMemory(true);
+            Log.WorkingInMemory(logger);
+        }
+    }
+
+    private async Task TryEndAsync(BufferedTableStore local)
+    {
+        if (!disk.HasRoom())
+        {
+            return;
+        }
+        try
+        {
+            await local.FlushAsync(lastTable: FleetTables.Decisions);
+            host.AllowMemory(false);
+            Log.MemorySaved(logger);
+        }
+        catch (StoreUnavailableException)
+        {
+            // The next tick tries again.
+        }
+    }
+}
