@@ -18,9 +18,6 @@ public sealed class BufferedTableStore(ITableStore file, TimeProvider time) : IT
     private volatile Phase _phase = new(new FeedGeneration(0), Buffer: null);
     private volatile bool _hasWriteFailed;
 
-    /// <summary>When it was opened (UTC). Of earlier work, the file may lack what another process had buffered.</summary>
-    public DateTimeOffset OpenedAt { get; } = time.GetUtcNow();
-
     /// <summary>Whether writes go to memory.</summary>
     public bool IsBuffering => _phase.Buffer is not null;
 

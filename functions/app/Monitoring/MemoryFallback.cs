@@ -43,10 +43,9 @@ public sealed class MemoryFallback(
             );
 
         // The steps of an unprotected cluster's recovery are the only record of what it has changed.
-        if (states[true].Any() && states[false].All(state => state.ActiveRecovery is null))
+        if (states[true].Any() && states[false].All(state => state.ActiveRecovery is null) && host.TryAllowMemory())
         {
             await local.BufferAsync();
-            host.AllowMemory(true);
             Log.WorkingInMemory(logger);
         }
     }
@@ -60,7 +59,7 @@ public sealed class MemoryFallback(
         try
         {
             await local.FlushAsync(lastTable: FleetTables.Decisions);
-            host.AllowMemory(false);
+            host.SaveMemory();
             Log.MemorySaved(logger);
         }
         catch (StoreUnavailableException)

@@ -7,5 +7,9 @@ public interface IHostQueues
     IReadOnlyList<WorkQueue>? Read();
 
     /// <summary>Allows the host to keep its queues and orchestrations in memory while its disk cannot be written.</summary>
-    void AllowMemory(bool isAllowed);
+    /// <returns>Whether the host can do that.</returns>
+    bool TryAllowMemory();
+
+    /// <summary>Lets the host save them, and use its disk again.</summary>
+    void SaveMemory();
 }

@@ -5,5 +5,7 @@ internal sealed class NoQueueMetrics : IHostQueues
 {
     public IReadOnlyList<WorkQueue>? Read() => null;
 
-    public void AllowMemory(bool isAllowed) { }
+    public bool TryAllowMemory() => false;
+
+    public void SaveMemory() { }
 }

@@ -9,5 +9,7 @@ internal sealed class EmbeddedQueues(RuntimeQueues queues) : IHostQueues
     public IReadOnlyList<WorkQueue> Read() =>
         [.. queues.Read().Select(queue => new WorkQueue(queue.Name, queue.Waiting, queue.Later, queue.Oldest))];
 
-    public void AllowMemory(bool isAllowed) => queues.AllowMemory(isAllowed);
+    public bool TryAllowMemory() => queues.TryAllowMemory();
+
+    public void SaveMemory() => queues.SaveMemory();
 }

@@ -5,6 +5,9 @@ internal static class StoreSchema
 {
     public const int Version = 2;
 
+    public const string DiscardWork =
+        "DELETE FROM messages; DELETE FROM history; DELETE FROM instances; DELETE FROM entities";
+
     public const string Create = """
         CREATE TABLE IF NOT EXISTS instances (
             instance_id TEXT PRIMARY KEY, execution_id TEXT NOT NULL, name TEXT NOT NULL, status INTEGER NOT NULL,

@@ -72,11 +72,7 @@ public sealed class PrimaryLock(
             .Where(m => m.IsLastCheckValid)
             .Select(m => new InstanceLock(m.Key, doubtful.Contains(m.Key), ticket, engines));
         var keys = servers.ConvertAll(m => m.Key);
-
-        // The store may lack what the previous manager did in its copy, or in its memory.
-        var isContinued =
-            state.Work is { Handovers: > 0 } or { Request.IsResumed: true }
-            || state.ActiveRecovery?.StartedAt < store.Local?.OpenedAt;
+        var isContinued = store.Shared is not null && state.Work is { Handovers: > 0 } or { Request.IsResumed: true };
         if ((store.DetachedSince is not null || isContinued) && state.Term is { IsProtected: true })
         {
             return new ClusterLocks([.. locks], voters.Count, () => ReplaceTermAsync(ticket, state, keys));
