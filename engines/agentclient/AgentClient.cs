@@ -175,6 +175,19 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
+    /// <summary>Ends a write lease that a manager withholds.</summary>
+    public Task<Revocation> RevokeLeaseAsync(
+        AgentAddress agent,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.RevokeLeaseAsync(new(), cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+
     /// <summary>The exports and the old data on an agent's host.</summary>
     public Task<KeptDataList> ListKeptDataAsync(
         AgentAddress agent,

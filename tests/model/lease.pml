@@ -77,6 +77,14 @@ proctype Lease() {
         waited = waited + (waited < TERM && 2 * STOPPED > lease_replicas + shared_store);
         enforce()
     }
+    /* A revocation can arrive at any time. It replaces the wait only if the receivers were stopped before. */
+    :: d_step {
+        printf("the agent gives up the lease\n");
+        for (each : 0 .. VOTERS - 1) { left[each] = 0 }
+        lateLeft = (lease_revokes_late -> 0 : lateLeft);
+        waited = (2 * STOPPED > lease_replicas + shared_store -> TERM : waited);
+        enforce()
+    }
     :: d_step { !failingOver -> failingOver = true; printf("manager 0 begins a failover\n") }
     :: d_step {
         failingOver && !promoted ->

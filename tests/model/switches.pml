@@ -39,6 +39,7 @@ SAFEGUARD(lease_all_managers)        /* Or all managers must; off, one is enough
 SAFEGUARD(lease_asks_replicas)       /* The replicas are asked; off, a stale connection counts. */
 SAFEGUARD(lease_withheld)            /* A manager that runs a failover does not renew the lease. */
 SAFEGUARD(lease_from_request)        /* An answer counts from its request, not from its arrival. */
+SAFEGUARD(lease_revokes_late)        /* A revocation also ends the answers that are on their way. */
 SAFEGUARD(lease_waited_out)          /* The promotion waits a whole term after the receivers have stopped. */
 SAFEGUARD(lease_by_replicas)         /* Replicas can renew the lease without a manager. */
 SAFEGUARD(lease_same_process)        /* A restarted replica wakes a suspended primary only if a manager agrees. */

@@ -11,6 +11,7 @@ namespace Ham4Db.Agent.Fencing;
 internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeProvider time)
 {
     private static readonly TimeSpan UnreachedAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TimeToSuspend = TimeSpan.FromMilliseconds(200);
 
     private readonly long _startedAt = time.GetTimestamp();
     private readonly Lock _lock = new();
@@ -18,6 +19,7 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     private readonly Dictionary<string, long> _confirmations = [];
     private readonly Dictionary<string, long> _relayed = [];
     private readonly Dictionary<string, string?> _processes = [];
+    private long _revokedAt = long.MinValue;
 
     public StoredLease State { get; private set; } =
         options.Fencing.UsesLease ? stored : stored with { Witnesses = [] };
@@ -106,6 +108,23 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
         {
             await Task.Delay(TimeSpan.FromMilliseconds(20), time, cancellationToken);
         }
+    }
+
+    /// <summary>Lets the answers to all requests so far expire, including those that are on their way.</summary>
+    /// <returns>Whether the lease has ended, and <see cref="LeaseGuard"/> has suspended the server.</returns>
+    public async Task<bool> TryRevokeAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            // The request may be late, and its failover undone.
+            if (Holds && !IsRefused)
+            {
+                return false;
+            }
+            _revokedAt = time.GetTimestamp();
+        }
+        await Task.Delay(TimeToSuspend, time, cancellationToken);
+        return State.IsSuspended && !Holds;
     }
 
     /// <summary>Records a manager's answer. A manager of an earlier release sends no terms.</summary>
@@ -263,5 +282,5 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     private bool IsRemoved(Uri manager) => options.HostFolder.Length > 0 && !options.Server.Addresses.Contains(manager);
 
     private bool IsCurrent(long askedAt, TimeSpan ahead) =>
-        time.GetElapsedTime(askedAt) + ahead < options.Fencing.Lease;
+        askedAt > _revokedAt && time.GetElapsedTime(askedAt) + ahead < options.Fencing.Lease;
 }

@@ -24,6 +24,7 @@ internal sealed class InstanceAgentService(
     IDatabase database,
     ServerProof proof,
     SourceReport source,
+    WriteLease writeLease,
     Heartbeat heartbeat,
     KeptData kept,
     BackupDonor? donor = null,
@@ -57,6 +58,12 @@ internal sealed class InstanceAgentService(
         var managers = await heartbeat.AskSilenceAsync(request.Primary, context.CancellationToken);
         var silence = managers.Append(source.Silence).Min();
         return new() { SilentMs = (ulong)silence.TotalMilliseconds, Managers = (uint)managers.Length };
+    }
+
+    public override async Task<Revocation> RevokeLease(RevocationRequest request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        return new() { Suspended = await writeLease.TryRevokeAsync(context.CancellationToken) };
     }
 
     public override Task<KeptDataList> ListKeptData(KeptDataRequest request, ServerCallContext context)

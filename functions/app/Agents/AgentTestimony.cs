@@ -117,6 +117,21 @@ public sealed class AgentTestimony(
         return own < ofMajority ? own : ofMajority;
     }
 
+    /// <summary>Asks a primary's own agent to end the write lease, and tells whether it has suspended the server.</summary>
+    public async Task<bool> TryRevokeLeaseAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return agents.Find(key) is { } agent
+                && (await client.RevokeLeaseAsync(agent, Timeout, cancellationToken)).Suspended;
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            // The agent is cut off with its server, or is of an earlier release.
+            return false;
+        }
+    }
+
     private async Task<TimeSpan> AskSilenceAsync(
         InstanceKey witness,
         InstanceKey primary,

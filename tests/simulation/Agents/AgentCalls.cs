@@ -72,7 +72,7 @@ internal sealed class AgentCalls(World world, SimProcess caller, HostAgent agent
     )
     {
         var body = request.ToByteArray();
-        var isChange = method is "Act" or "Lease" or "KeepTerm" or "Drill" or "TimeWriteStop";
+        var isChange = method is "Act" or "Lease" or "KeepTerm" or "Drill" or "TimeWriteStop" or "RevokeLease";
         var call = new Call<RpcMessage>(world.Network, caller, agent)
         {
             IsRead = !isChange,

@@ -40,6 +40,7 @@ internal static class AgentService
             "Lease" => await service.Lease(LeaseRequest.Parser.ParseFrom(body), context),
             "KeepTerm" => await service.KeepTerm(KeptTerm.Parser.ParseFrom(body), context),
             "ReadLeaseSilence" => await service.ReadLeaseSilence(LeaseSilenceRequest.Parser.ParseFrom(body), context),
+            "RevokeLease" => await service.RevokeLease(RevocationRequest.Parser.ParseFrom(body), context),
             "Drill" => await service.Drill(DrillRequest.Parser.ParseFrom(body), context),
             "TimeWriteStop" => await service.TimeWriteStop(WriteStopRequest.Parser.ParseFrom(body), context),
             "GetOperation" => await service.GetOperation(OperationRequest.Parser.ParseFrom(body), context),

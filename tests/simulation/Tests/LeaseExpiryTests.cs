@@ -22,11 +22,14 @@ public sealed class LeaseExpiryTests(SharedPlayer shared) : IClassFixture<Shared
     }
 
     [Fact]
-    public void The_agent_of_a_hung_primary_keeps_renewing_so_the_failover_waits()
+    public void The_agent_of_a_hung_primary_gives_up_the_lease_before_the_promotion()
     {
         var transcript = Play(managers: 1, Strike(FaultKind.HangServer, FaultTarget.Primary));
 
-        Assert.InRange(SecondsToPromotion(transcript), ToleranceSeconds + 6, ToleranceSeconds + 10);
+        Assert.InRange(SecondsToPromotion(transcript), ToleranceSeconds + 1, ToleranceSeconds + 3);
+        var suspension = transcript.First(line => line.Contains("suspends the server", StringComparison.Ordinal));
+        var promotion = transcript.Last(line => line.Contains(" ACCEPTS WRITES", StringComparison.Ordinal));
+        Assert.True(TimeOf(suspension) < TimeOf(promotion));
     }
 
     [Fact]

@@ -13,7 +13,8 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 /// <summary>
 /// Waits until the agent of an unreachable primary has fenced it. The wait begins after the replicas' receivers have
 /// stopped, because until then the replicas may renew the primary's write lease. It is shortened by the time for which
-/// the lease has provably not been renewed, so a lost host's lease expires during the tolerance.
+/// the lease has provably not been renewed, so a lost host's lease expires during the tolerance. An agent
+/// that can be reached, as beside a hung server, ends the lease on request.
 /// </summary>
 public sealed class SelfFencingWait(
     AgentDirectory agents,
@@ -193,9 +194,31 @@ public sealed class SelfFencingWait(
     /// <returns>Whether the primary answered meanwhile. It then keeps its role, because its new commits reach no replica.</returns>
     private async Task<bool> HoldAsync(RecoveryStepInput input, TimeSpan wait, CancellationToken cancellationToken)
     {
-        var key = input.Request.Primary;
-        var end = time.GetSteadyNow() + Notice + wait;
+        using var holding = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var expiry = WaitForExpiryAsync(input, Notice + wait, cancellationToken);
+        if (options.PromoteUnreachedAfterSeconds == 0)
+        {
+            expiry = Task.WhenAny(expiry, RevokeAsync(input.Request.Primary, holding.Token)).Unwrap();
+        }
+        try
+        {
+            return await HoldUntilAsync(input, expiry, Notice + wait, cancellationToken);
+        }
+        finally
+        {
+            await holding.CancelAsync();
+        }
+    }
+
+    private async Task<bool> HoldUntilAsync(
+        RecoveryStepInput input,
+        Task expiry,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = input.Request.Primary;
+        var end = time.GetSteadyNow() + limit;
         var hasReturned = false;
         while (!hasReturned && !expiry.IsCompleted && end - time.GetSteadyNow() is { Ticks: > 0 } left)
         {
@@ -216,6 +239,16 @@ public sealed class SelfFencingWait(
         }
 
         return hasReturned;
+    }
+
+    /// <summary>Ends when the primary's agent has given up the lease, at a time when nothing renews it any longer.</summary>
+    private async Task RevokeAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        await Task.Delay(Notice, time, cancellationToken);
+        while (!await testimony.TryRevokeLeaseAsync(key, cancellationToken))
+        {
+            await Task.Delay(Poll, time, cancellationToken);
+        }
     }
 
     /// <summary>Ends when the lease has provably expired. Without a proof, that is after the end of the whole wait.</summary>
