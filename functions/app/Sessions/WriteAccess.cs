@@ -32,6 +32,10 @@ internal static class WriteAccess
             await closeUndoAsync();
             await session.StopReplicationAsync(cancellationToken);
         }
+        if (grant.MayStepDown)
+        {
+            session.ExpectSwitchover();
+        }
         await grant.Commits.ApplyAsync(session, cancellationToken);
 
         // If this process dies now, the next one finds a candidate without a source that has its durability.
@@ -81,6 +85,9 @@ internal sealed record WriteGrant(CommitSettings Commits, Func<CancellationToken
 {
     /// <summary>The server is promoted, and forgets its source.</summary>
     public bool ResetsReplication { get; init; }
+
+    /// <summary>A late switchover may take the role of this openGauss primary, which must then not take it back by force.</summary>
+    public bool MayStepDown { get; init; }
 
     /// <summary>
     /// Ends the time in which an agent can undo the switchover. The server still replicates until then, and is promoted

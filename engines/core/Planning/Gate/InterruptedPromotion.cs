@@ -1,3 +1,4 @@
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
 
 namespace Ham4Db.Core.Planning;
@@ -18,6 +19,9 @@ public sealed record InterruptedPromotion(
     /// <summary>The cluster is protected, so a server without replicas acknowledges no commit.</summary>
     public bool IsProtected { get; init; }
 
+    /// <summary>The process of the old primary when the change began; null if unknown.</summary>
+    public FailedProcess? Process { get; init; }
+
     private List<ClusterMember> Responding => [.. Topology.Members.Values.Where(member => member.IsLastCheckValid)];
 
     /// <summary>
@@ -26,6 +30,17 @@ public sealed record InterruptedPromotion(
     /// </summary>
     public static bool MayHaveTakenEffect(InstanceSnapshot candidate) =>
         !candidate.IsReplica || candidate.Key.Engine == DatabaseEngine.OpenGauss;
+
+    /// <summary>
+    /// Whether the old primary of an openGauss switchover has yet to step down. Its candidate is promoted only after
+    /// that, so the old primary can accept writes again even if the request is still on its way.
+    /// </summary>
+    public static bool HasKeptRole(InstanceSnapshot old, RecoveryPlan plan, FailedProcess? process) =>
+        plan.Kind == RecoveryKind.PlannedTakeover
+        && old is { Key.Engine: DatabaseEngine.OpenGauss, IsSuperReadOnly: false, Condition.State: ServerState.Normal }
+        && old.Key == plan.OldPrimary
+        // The start is computed from an uptime in whole seconds.
+        && (old.StartedAt - process?.StartedAt)?.Duration() <= TimeSpan.FromSeconds(1);
 
     /// <summary>Whether a replica has transactions that a candidate lacks: it has reconnected, or the candidate has lost them.</summary>
     public static bool HasMore(ClusterMember replica, ClusterMember candidate, RecoveryPlan plan)
@@ -56,13 +71,14 @@ public sealed record InterruptedPromotion(
                 ? member.InMaintenance
                 : member is { HasDeparted: false, Snapshot: { IsReadOnly: false, IsReplica: false } }
         );
-        var silent = Promoted.Except(responding.Select(member => member.Key));
+        var promoted = responding.Exists(member => HasKeptRole(member.Snapshot, Plan, Process)) ? [] : Promoted;
+        var silent = promoted.Except(responding.Select(member => member.Key));
         if (isOperatorsTurn || silent.Any(key => !IsStarved(key)))
         {
             return PromotionCourse.Wait;
         }
 
-        var candidate = responding.Find(member => member.Key == Plan.Candidate && Promoted.Contains(member.Key));
+        var candidate = responding.Find(member => member.Key == Plan.Candidate && promoted.Contains(member.Key));
         if (candidate is not null && MayHaveTakenEffect(candidate.Snapshot) && !IsOvertaken(candidate))
         {
             return PromotionCourse.Complete;

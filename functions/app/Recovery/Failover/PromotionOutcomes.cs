@@ -63,6 +63,7 @@ public sealed class PromotionOutcomes(
                         or RecoveryTimeline.RejoinOldPrimary
             ),
             IsProtected = state.Term is { IsProtected: true },
+            Process = state.Unsettled?.Request.Process,
         };
     }
 
@@ -167,6 +168,19 @@ public sealed class PromotionOutcomes(
     {
         var answer = await engines.For(candidate).PingAsync(candidate, ProbeTimeouts.Patient, cancellationToken);
         return answer.Failure is { } failure && (failure.IsDown || failure.IsRefusedByServer());
+    }
+
+    /// <inheritdoc cref="InterruptedPromotion.HasKeptRole"/>
+    public async Task<bool> HasKeptRoleAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    {
+        if (input.Plan is not { Kind: RecoveryKind.PlannedTakeover, OldPrimary.Engine: DatabaseEngine.OpenGauss } plan)
+        {
+            return false;
+        }
+        var outcome = await engines
+            .For(plan.OldPrimary)
+            .ProbeAsync(plan.OldPrimary, ProbeTimeouts.Patient, cancellationToken);
+        return outcome.Snapshot is { } old && InterruptedPromotion.HasKeptRole(old, plan, input.Request.Process);
     }
 
     private async Task<bool> BecomesWritableAsync(InstanceKey candidate, CancellationToken cancellationToken)

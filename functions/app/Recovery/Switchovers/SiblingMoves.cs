@@ -86,10 +86,22 @@ internal sealed class SiblingMoves
             : Task.CompletedTask;
 
     /// <summary>The promotion has begun, and cannot be undone without asking the candidate.</summary>
-    public bool IsPromoting => _promoting.Task is { IsCompleted: true, Result: true };
+    public bool IsPromoting { get; private set; }
+
+    /// <summary>Notes that, and lets the others move during the promotion.</summary>
+    public void BeginPromotion()
+    {
+        IsPromoting = true;
+
+        // An openGauss primary that does not step down still needs its standbys, and they find a new one automatically.
+        if (_plan.OldPrimary.Engine != DatabaseEngine.OpenGauss)
+        {
+            MoveRest();
+        }
+    }
 
     /// <summary>Lets all others move: the candidate has everything.</summary>
-    public void MoveRest() => _promoting.SetResult(true);
+    public void MoveRest() => _promoting.TrySetResult(true);
 
     /// <summary>Lets no further move begin, and waits for those that have.</summary>
     public async Task<RepointResult> EndAsync()

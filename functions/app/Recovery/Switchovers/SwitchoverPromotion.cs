@@ -50,6 +50,7 @@ public sealed class SwitchoverPromotion(
         {
             throw new InstanceOperationException($"{overdue} within {limit.TotalSeconds:0.###} s.");
         }
+        switchover.Siblings.MoveRest();
         await AnnounceAsync(switchover.Input, candidate, cancellationToken);
 
         Task PromoteAsync()
@@ -80,7 +81,7 @@ public sealed class SwitchoverPromotion(
         {
             deadline.Reset(Timeout.InfiniteTimeSpan);
             timeline.BeginHurry(switchover.Ticket);
-            switchover.Siblings.MoveRest();
+            switchover.Siblings.BeginPromotion();
         }
     }
 

@@ -152,7 +152,10 @@ public sealed class SwitchoverUndo(
     private async Task<string?> ReopenIfSafeAsync(RecoveryStepInput input, PrimaryClaim claim)
     {
         var (key, old) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
-        var promotion = await promotions.ResolveAsync(input, key, CancellationToken.None);
+        var hasKeptRole = await promotions.HasKeptRoleAsync(input, CancellationToken.None);
+        var promotion = hasKeptRole
+            ? StepOutcome.NotDone
+            : await promotions.ResolveAsync(input, key, CancellationToken.None);
         if (promotion != StepOutcome.NotDone)
         {
             return $"{key} is writable, or cannot be checked, or its promotion may still complete: {old} stays read-only.";
@@ -167,13 +170,13 @@ public sealed class SwitchoverUndo(
 
         // If the switchover's manager is gone, only a replica can renew the write lease that the old primary needs.
         background.Track(ResumeCandidateAsync(input));
-        await ReopenAsync(input, claim);
+        await ReopenAsync(input, claim, mayStepDown: hasKeptRole);
         return null;
     }
 
     private static string Describe(InstanceKey old) => $"The switchover failed: make {old} writable again.";
 
-    private Task ReopenAsync(RecoveryStepInput input, PrimaryClaim claim)
+    private Task ReopenAsync(RecoveryStepInput input, PrimaryClaim claim, bool mayStepDown = false)
     {
         var (ticket, key) = (input.Ticket, input.Plan!.OldPrimary);
         return timeline.StepAsync(
@@ -190,7 +193,7 @@ public sealed class SwitchoverUndo(
             await EpochSession.EnsureInChargeAsync(store, ticket, CancellationToken.None);
             await using var old = await ResumeAsync(input);
             var commits = await old.ReadReopeningAsync(CancellationToken.None);
-            await GrantAsync(input, old, new WriteGrant(commits, claim.EnsureAsync));
+            await GrantAsync(input, old, new WriteGrant(commits, claim.EnsureAsync) { MayStepDown = mayStepDown });
         }
     }
 
