@@ -225,20 +225,58 @@ public sealed class RebuildStep(
     {
         var key = rebuild.Request.Instance;
         var request = RequestFor(rebuild, Action.Install, rebuild.Primary);
+        request.OperationId += rebuild.DonorFailures > 0 ? $"-{rebuild.DonorFailures}" : "";
         var known = await agents.FindOperationAsync(key, request.OperationId, cancellationToken);
         if (known is { Status: not OperationStatus.OperationInterrupted })
         {
-            return Follow(rebuild, known, RebuildPhase.Attach);
+            return await FollowInstallationAsync(clusterId, rebuild, known, cancellationToken);
         }
         // Any amount of time may have passed since the plan. Only a swap that stopped halfway is finished regardless.
-        var isHalfway = known is not null && await agents.InspectAsync(key, cancellationToken) is { HalfBuilt: true };
+        var isHalfway =
+            (known is not null || rebuild.DonorFailures > 0)
+            && await agents.InspectAsync(key, cancellationToken) is { HalfBuilt: true };
         if (!isHalfway && await WhyUnsafeAsync(clusterId, rebuild, cancellationToken) is { } reason)
         {
             return rebuild.Finish(reason);
         }
         request.Rebuild.Member = (await ownership.IdentifyAsync(key, cancellationToken)).ToIdentity();
         await attachment.LeaveOwnClusterAsync(clusterId, key, cancellationToken);
-        return Follow(rebuild, await agents.RunAsync(key, request, cancellationToken), RebuildPhase.Attach);
+        var operation = await agents.RunAsync(key, request, cancellationToken);
+        return await FollowInstallationAsync(clusterId, rebuild, operation, cancellationToken);
+    }
+
+    // openGauss copies in place, so a build that has lost its source leaves a server that only another build repairs.
+    private async Task<RebuildRecord> FollowInstallationAsync(
+        string clusterId,
+        RebuildRecord rebuild,
+        Operation operation,
+        CancellationToken cancellationToken
+    )
+    {
+        var isRepeated =
+            operation.Status == OperationStatus.OperationFailed
+            && rebuild
+                is {
+                    Request.Instance.Engine: DatabaseEngine.OpenGauss,
+                    CanceledBy: null,
+                    DonorFailures: < CopyAttempts - 1
+                }
+            && await agents.InspectAsync(rebuild.Request.Instance, cancellationToken) is { HalfBuilt: true };
+        if (!isRepeated)
+        {
+            return Follow(rebuild, operation, RebuildPhase.Attach);
+        }
+        var topology = await reader.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
+        return RebuildRules.WorkingPrimary(topology) is null
+            ? rebuild with
+            {
+                Progress = "waiting for a recovery",
+            }
+            : rebuild with
+            {
+                DonorFailures = rebuild.DonorFailures + 1,
+                Progress = AgentFailures.Clean(operation.Message),
+            };
     }
 
     private async Task<RebuildRecord> StartReplicationAsync(
