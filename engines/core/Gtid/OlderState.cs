@@ -10,6 +10,7 @@ public static class OlderState
 {
     // A server that was shut down in order starts where the record of that begins, and its standbys have the record.
     const ulong ShutdownRecord = 200;
+    const string XidPrefix = "xid ";
 
     /// <summary>What a server wrote itself in an earlier life and lacks now.</summary>
     /// <param name="now">The server.</param>
@@ -174,7 +175,10 @@ public static class OlderState
         && (
             primary.Snapshot.XidMark is null
             || HasMoreThanFenced(primary.Snapshot, replica.Snapshot)
-            || (LacksWhatHas(primary.Snapshot, replica.Snapshot) && !IsOverwritten(replica.Snapshot))
+            || (
+                (LacksWhatHas(primary.Snapshot, replica.Snapshot) || HasLostXids(primary, replica.Snapshot))
+                && !IsOverwritten(replica.Snapshot)
+            )
         );
 
     /// <summary>
@@ -215,6 +219,17 @@ public static class OlderState
         && own.End > (ulong)old.StartPosition.Position
             ? $"{own.Timeline}:{WalSet.Position((ulong)old.StartPosition.Position)}-{WalSet.Position(own.End)}"
             : "";
+
+    /// <summary>Names the loss of a PostgreSQL primary that started with this as its next transaction ID.</summary>
+    public static string DescribeLostXids(long first) => $"{XidPrefix}{first}";
+
+    // Waiting commits use up transaction IDs, so the next restart of a stale primary hides with which one it had started.
+    static bool HasLostXids(ClusterMember primary, InstanceSnapshot standby) =>
+        primary is { HoldsProtectedTerm: true, Snapshot.IsReadOnly: true }
+        && primary.LostAtRestart.StartsWith(XidPrefix, StringComparison.Ordinal)
+        && long.TryParse(primary.LostAtRestart.AsSpan(XidPrefix.Length), out var first)
+        && standby.XidMark?.Next > first
+        && TimelineOf(standby) == TimelineOf(primary.Snapshot);
 
     // A fenced primary starts in recovery and writes nothing, so the end of its WAL is all that it came back with.
     static bool HasMoreThanFenced(InstanceSnapshot primary, InstanceSnapshot standby) =>
