@@ -94,6 +94,7 @@ public sealed class UndoFailover(
             await selfFencing.ReturnLeaseAsync(input, cancellationToken);
         }
 
+        var pings = await BeginPingsAsync(input, cancellationToken);
         var topology = await reader.ProbeAsync(
             input.Ticket.ClusterId,
             ProbeTimeouts.Patient,
@@ -112,7 +113,7 @@ public sealed class UndoFailover(
             isOldIntact,
             cancellationToken
         );
-        var mayHaveSuccessor = isInDoubt || await HasOtherWriterAsync(topology, old, cancellationToken);
+        var mayHaveSuccessor = isInDoubt || await HasOtherWriterAsync(topology, old, pings);
 
         // The writer may be the starved candidate, whose promotion is then completed instead.
         isInDoubt |= mayHaveSuccessor && starved.Any(key => !topology.Members[key].IsLastCheckValid);
@@ -295,27 +296,29 @@ public sealed class UndoFailover(
         return outcomes.Any(outcome => outcome != StepOutcome.NotDone);
     }
 
-    private async Task<bool> HasOtherWriterAsync(
+    private static async Task<bool> HasOtherWriterAsync(
         ClusterTopology topology,
         InstanceKey old,
-        CancellationToken cancellationToken
+        ILookup<InstanceKey, Task<LivenessOutcome>> pings
     )
     {
         var others = topology.Members.Values.Where(m => m.Key != old && !m.HasDeparted).ToList();
+        var answers = await Task.WhenAll(others.Where(m => !m.IsLastCheckValid).SelectMany(m => pings[m.Key]));
         return others.Exists(m => m is { IsLastCheckValid: true, Snapshot.IsReadOnly: false })
-            || await IsAnyWritableAsync(others.Where(m => !m.IsLastCheckValid), cancellationToken);
+            || answers.Any(answer => answer.IsWritable == true);
     }
 
-    // Another operator may have just promoted one. A full probe would wait behind its first commits, and this short query does not.
-    private async Task<bool> IsAnyWritableAsync(
-        IEnumerable<ClusterMember> silent,
+    // Another operator may have just promoted a server. A full probe would wait behind its first commits, and a ping does not.
+    private async Task<ILookup<InstanceKey, Task<LivenessOutcome>>> BeginPingsAsync(
+        RecoveryStepInput input,
         CancellationToken cancellationToken
-    ) =>
-        (
-            await Task.WhenAll(
-                silent.Select(m => engines.For(m.Key).PingAsync(m.Key, ProbeTimeouts.Patient, cancellationToken))
-            )
-        ).Any(answer => answer.IsWritable == true);
+    )
+    {
+        var known = await reader.ReadAsync(input.Ticket.ClusterId, cancellationToken);
+        return known
+            .Members.Keys.Where(key => key != input.Request.Primary)
+            .ToLookup(key => key, key => engines.For(key).PingAsync(key, ProbeTimeouts.Patient, cancellationToken));
+    }
 
     private async Task<(EpochSession? Held, string WhyNot)> TryHoldAsync(
         EpochTicket ticket,

@@ -32,7 +32,8 @@ public sealed class ReplicationRestarter(EpochSessionFactory guard, ReplicaStart
     {
         try
         {
-            await using var replica = await guard.OpenAsync(input.Ticket, key, cancellationToken);
+            // The session that stopped the receiver may have timed out, and its stop must not arrive after this start.
+            await using var replica = await guard.ReplaceAsync(input.Ticket, key, cancellationToken);
             await replica.ChangeAsync(
                 RecoveryTimeline.Restart,
                 $"Start replication on {key} again, because the recovery was aborted.",
