@@ -72,4 +72,26 @@ public static class UnseenSource
             IsUnseen = true,
             IsExpected = true,
         };
+
+    /// <summary>An unseen member that the term names as a replica. It accepts no writes, and may have acknowledged commits.</summary>
+    public static ClusterMember AsReplicaOf(this ClusterMember unseen, InstanceKey primary) =>
+        unseen with
+        {
+            Snapshot = unseen.Snapshot with
+            {
+                IsReadOnly = true,
+                Replication = new ReplicationStatus
+                {
+                    Source = primary,
+                    Receiver = ReplicationThreadState.Running,
+                    Applier = ReplicationThreadState.Running,
+                },
+                SemiSync = new()
+                {
+                    IsAvailable = true,
+                    ReplicaEnabled = true,
+                    ReplicaActive = true,
+                },
+            },
+        };
 }

@@ -152,6 +152,14 @@ public sealed class TermExchange(
         {
             var demotion = copy.Demoted.FirstOrDefault(demoted => demoted.Key == key);
             var unseen = UnseenSource.Of(key, demotion?.PromotedAt ?? "", demotion?.At ?? now, sibling, now);
+            if (
+                demotion is null
+                && key != TermCopy.FindCandidate(copy)
+                && copy.FindSite(key) == copy.FindSite(copy.Term!.Key)
+            )
+            {
+                unseen = unseen.AsReplicaOf(copy.Term!.Key);
+            }
             await discovery.ExpectAsync(cluster.Id, unseen, server => Belongs(server, copy), cancellationToken);
         }
 

@@ -23,6 +23,11 @@ internal static class TermLearner
             return term;
         }
 
+        // A fenced openGauss is down too, although its agent responds, and shows none of its settings.
+        if (topology.Members.GetValueOrDefault(term.Key)?.IsKeptDown() == true)
+        {
+            return term;
+        }
         return term with
         {
             IsProtected =

@@ -146,8 +146,9 @@ sealed class Acknowledgers
         rejoining is { IsLastCheckValid: true, Snapshot.Condition.RejoiningAt: { } position }
         && _direct.Any(member => member.IsLastCheckValid && member.Snapshot.Replication?.Read.Position >= position);
 
+    // The name of a standby that was never seen is unknown.
     bool IsWaitedFor(ClusterMember member) =>
-        NamesStandbys
+        NamesStandbys && !member.IsUnseen
             ? StandbyNames
                 .Parse(_primary.SemiSync.SynchronousStandbyNames)
                 .Includes(member.Snapshot.SemiSync.StandbyName)
