@@ -161,6 +161,32 @@ public sealed class WriteLeaseTests
         Assert.Equal(2, lease.State.Witnesses.Count);
     }
 
+    [Theory]
+    [InlineData("withheld", true, true)]
+    [InlineData("withheld", false, false)]
+    [InlineData(LeaseTerms.Granted, false, false)]
+    public async Task A_revocation_ends_only_a_withheld_lease_and_reports_only_a_suspension(
+        string verdict,
+        bool isSuspended,
+        bool isReported
+    )
+    {
+        var lease = LeaseOf(2);
+        var askedAt = _time.GetTimestamp();
+        lease.HearReplica("0", "", askedAt, Primary);
+        lease.HearManager(Managers[0], askedAt, Grant(lease) with { Verdict = verdict });
+
+        var revoking = lease.TryRevokeAsync(TestContext.Current.CancellationToken);
+        lease.HearReplica("1", "", askedAt, Primary);
+        lease.Change(state => state with { IsSuspended = isSuspended });
+        _time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(isReported, await revoking);
+        Assert.Equal(verdict == LeaseTerms.Granted, lease.Holds);
+        lease.HearReplica("0", "", _time.GetTimestamp(), Primary);
+        Assert.True(lease.Holds);
+    }
+
     private static LeaseTerms Grant(WriteLease lease, bool counts = true) =>
         new(LeaseTerms.Granted, [.. lease.State.Witnesses.Select(one => new LeaseReplica(one.Name, "", counts))]);
 

@@ -1,7 +1,9 @@
+using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Tests.Fixtures;
 using Ham4Db.Topologies;
 using Microsoft.Azure.Functions.Worker;
 using Microsoft.DurableTask;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Runtime.Tests.Hosting;
 
@@ -47,6 +49,33 @@ public sealed class FullDiskTests
         await host.StartAsync();
         await host.Client.RaiseEventAsync("promised", "go", cancellation: Cancelled);
         Assert.Equal(Large, (await host.EndAsync("promised")).ReadOutputAs<string>());
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Work_that_continued_in_memory_is_saved_or_else_never_repeated(bool isSaved)
+    {
+        await using var disk = await SmallDisk.CreateAsync(16, Cancelled);
+        await using var host = await StartAsync(disk);
+        await host.StartAsync(nameof(AfterEvent), Large, "one");
+        await host.CustomStatusAsync("one", "waits");
+        var queues = host.Services.GetRequiredService<RuntimeQueues>();
+        disk.Fill();
+
+        Assert.True(queues.TryAllowMemory());
+        await host.Client.RaiseEventAsync("one", "go", cancellation: Cancelled);
+        Assert.Equal(Large, (await host.EndAsync("one")).ReadOutputAs<string>());
+        disk.Free();
+        if (isSaved)
+        {
+            queues.SaveMemory();
+            await host.IsToldAsync("can be written again");
+        }
+        await host.StopAsync();
+        await host.StartAsync();
+
+        var stored = await host.Client.GetInstanceAsync("one", getInputsAndOutputs: true, Cancelled);
+        Assert.Equal(isSaved, stored is not null);
+        Assert.Equal(isSaved ? Large : null, stored?.ReadOutputAs<string>());
     }
 
     [Function(nameof(Echo))]
