@@ -126,7 +126,10 @@ public static class RebuildRules
         {
             yield return $"{server.Key} has no GTID position of this cluster. Set the position of its backup first.";
         }
-        else if (!ErrantTransactions.AreDealtWith(server, primary, "") || HasUnknownWrites(server, primary))
+        else if (
+            !ErrantTransactions.AreDealtWith(WithoutWaiting(server, primary), primary, "")
+            || HasUnknownWrites(server, primary)
+        )
         {
             yield return $"{server.Key} has transactions that {primary.Key} lacks, so it needs a new copy.";
         }
@@ -139,6 +142,19 @@ public static class RebuildRules
             yield return $"{server.Key} runs scheduled events that the manager cannot see. Disable them, or grant EVENT to the manager's account.";
         }
     }
+
+    // MySQL sends a waiting commit before it counts as executed, so a donor that acknowledges none can be ahead. Those
+    // commits may be waiting for this very copy.
+    private static InstanceSnapshot WithoutWaiting(InstanceSnapshot copy, InstanceSnapshot primary) =>
+        primary is { IsReadOnly: false, SemiSync.SourceActive: true }
+        && primary.SemiSync.ConnectedReplicas < primary.SemiSync.CountRequired()
+        && GtidSet.TryParse(copy.GtidKind, copy.ExecutedGtidSet, out var set)
+        && set is OracleGtidSet held
+            ? copy with
+            {
+                ExecutedGtidSet = held.WithoutServers([primary.ServerId]).ToString()!,
+            }
+            : copy;
 
     // In a MariaDB position, the primary's higher sequence numbers would hide them.
     private static bool HasUnknownWrites(InstanceSnapshot server, InstanceSnapshot primary)
