@@ -220,6 +220,11 @@ public static class OlderState
             ? $"{own.Timeline}:{WalSet.Position((ulong)old.StartPosition.Position)}-{WalSet.Position(own.End)}"
             : "";
 
+    /// <summary>Whether a replica has what a server wrote as a primary, although that server is a replica without it.</summary>
+    public static bool HasForgottenPromotion(InstanceSnapshot server, InstanceSnapshot replica) =>
+        Lost(server, SetsOf(replica)).Length > 0
+        || (TimelineOf(server) is > 0 and var own && TimelineOf(replica) > own);
+
     /// <summary>Names the loss of a PostgreSQL primary that started with this as its next transaction ID.</summary>
     public static string DescribeLostXids(long first) => $"{XidPrefix}{first}";
 

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Clusters.Transitions;
@@ -183,6 +184,26 @@ public sealed class PromotionOutcomes(
         return outcome.Snapshot is { } old && InterruptedPromotion.HasKeptRole(old, plan, input.Request.Process);
     }
 
+    // A candidate that was restored from a backup looks as if it had never been promoted, but its replicas know better.
+    private async Task<bool> IsRevertedAsync(
+        RecoveryStepInput input,
+        InstanceSnapshot candidate,
+        CancellationToken cancellationToken
+    )
+    {
+        if (input.Plan is not { } plan || !plan.HasRestarted(candidate))
+        {
+            return false;
+        }
+        var moved = plan.Steps.Where(step => step.Kind == PlanStepKind.Repoint).Select(step => step.Target);
+        var outcomes = await Task.WhenAll(
+            moved.Select(key => engines.For(key).ProbeAsync(key, FailoverTimeouts.Probe, cancellationToken))
+        );
+        return outcomes.Any(outcome =>
+            outcome.Snapshot is { } replica && OlderState.HasForgottenPromotion(candidate, replica)
+        );
+    }
+
     private async Task<bool> BecomesWritableAsync(InstanceKey candidate, CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
@@ -230,7 +251,9 @@ public sealed class PromotionOutcomes(
                 return StepOutcome.Done;
             }
 
-            return IsRuledOut(snapshot, input.Plan) ? StepOutcome.NotDone : StepOutcome.Unknown;
+            return IsRuledOut(snapshot, input.Plan) && !await IsRevertedAsync(input, snapshot, cancellationToken)
+                ? StepOutcome.NotDone
+                : StepOutcome.Unknown;
         }
         catch (Exception exception)
             when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
