@@ -19,6 +19,9 @@ public sealed record InterruptedPromotion(
     /// <summary>The cluster is protected, so a server without replicas acknowledges no commit.</summary>
     public bool IsProtected { get; init; }
 
+    /// <summary>The old primary is silent only because its agent has suspended it, so it follows no server.</summary>
+    public bool IsOldSuspended { get; init; }
+
     /// <summary>The process of the old primary when the change began; null if unknown.</summary>
     public FailedProcess? Process { get; init; }
 
@@ -102,7 +105,9 @@ public sealed record InterruptedPromotion(
         && (!HasMovedReplicas || Responding.Exists(member => member.Key == candidate && IsOvertaken(member)))
         && Plan is { Kind: RecoveryKind.DeadPrimary, UsesSemiSync: true }
         && Topology.ReplicasOf(candidate).Count == 0
-        && Topology.Members.Values.All(member => member.IsLastCheckValid || member.Key == candidate);
+        && Topology.Members.Values.All(member =>
+            member.IsLastCheckValid || member.Key == candidate || (IsOldSuspended && member.Key == Plan.OldPrimary)
+        );
 
     private bool IsOvertaken(ClusterMember candidate) =>
         candidate.Snapshot.IsReadOnly

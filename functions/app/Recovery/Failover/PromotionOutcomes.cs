@@ -75,6 +75,7 @@ public sealed class PromotionOutcomes(
     public async Task<IReadOnlyList<InstanceKey>> FindStarvedAsync(
         EpochTicket ticket,
         ClusterTopology topology,
+        bool isOldSuspended,
         CancellationToken cancellationToken
     )
     {
@@ -84,7 +85,15 @@ public sealed class PromotionOutcomes(
             return [];
         }
 
-        var interrupted = Describe(state, topology, plan, await store.Steps.ListAsync(ticket.Uid, cancellationToken));
+        var interrupted = Describe(
+            state,
+            topology,
+            plan,
+            await store.Steps.ListAsync(ticket.Uid, cancellationToken)
+        ) with
+        {
+            IsOldSuspended = isOldSuspended,
+        };
         var writable = topology
             .Members.Values.Where(member => member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false })
             .Select(member => member.Key);

@@ -2,6 +2,7 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
@@ -23,6 +24,7 @@ public sealed class UndoFailover(
     EpochSessionFactory guard,
     WriteFence fence,
     SelfFencingWait selfFencing,
+    AgentTestimony testimony,
     RecoveryTimeline timeline,
     ReplicationRestarter restarter,
     PromotionOutcomes promotions,
@@ -105,7 +107,15 @@ public sealed class UndoFailover(
         var isOldIntact =
             topology.Members.GetValueOrDefault(old) is { IsLastCheckValid: true } returned
             && !IsStale(input, topology, returned);
-        var starved = isOldIntact ? await promotions.FindStarvedAsync(input.Ticket, topology, cancellationToken) : [];
+
+        // A suspended primary has lost nothing, and resumes once it has a new term.
+        var isOldSuspended =
+            topology.Members.GetValueOrDefault(old) is { IsLastCheckValid: false, IsSilent: true, LostAtRestart: "" }
+            && testimony.HasSuspended(old);
+        var starved =
+            isOldIntact || isOldSuspended
+                ? await promotions.FindStarvedAsync(input.Ticket, topology, isOldSuspended, cancellationToken)
+                : [];
         var isInDoubt = await IsPromotionInDoubtAsync(
             input,
             topology,
