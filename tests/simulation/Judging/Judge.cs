@@ -126,8 +126,9 @@ internal sealed class Judge : IDisposable
     // Packets that a partition has dropped are sent again long after its end, so the round waits for them.
     private async Task<bool> IsAtRestAsync(TimeSpan wholeFor)
     {
+        // A replica may lack the rows of the last gap, so only a longer time shows that it receives them.
         if (
-            wholeFor < Truth.Gap
+            wholeFor <= Truth.Gap
             || !_convergence.IsRouteRight
             || (!_placement.IsInPlace && Truth.TakenOut.Count == 0)
             || Truth.World.Network.LateChanges > 0

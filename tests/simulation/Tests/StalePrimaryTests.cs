@@ -11,7 +11,8 @@ public sealed class StalePrimaryTests(SharedPlayer shared) : IClassFixture<Share
     [Theory]
     [InlineData("stale-primary-without-heir.json")]
     [InlineData("stale-primary-during-recovery.json")]
-    public void A_standby_that_is_as_old_as_a_restored_primary_acknowledges_nothing(string file)
+    [InlineData("restored-candidate-is-not-undone.json")]
+    public void A_restored_server_causes_no_lost_commit(string file)
     {
         var result = shared.Player.Play(Scenario.Read(Sources.PathOf($"unconverged/{file}")), Detail.Events);
 
