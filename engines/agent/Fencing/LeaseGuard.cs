@@ -215,6 +215,16 @@ internal sealed class LeaseGuard(
     {
         try
         {
+            // Before the promotion of another site, an operator stops the servers of this one, and may leave the agents running.
+            if (
+                lease is { State: { HasStandbySite: true, AwaitsManager: false }, IsCutOff: true }
+                && database.CanDemote
+                && desk.RunningId.Length == 0
+                && !Server.Alive
+            )
+            {
+                GuardSiteReturn();
+            }
             if (lease.IsRequired && IsFenced && !Server.Alive)
             {
                 lease.Change(state => state with { Witnesses = [], IsSuspended = false });

@@ -5,7 +5,8 @@ using Ham4Db.Agent.Protocol;
 namespace Ham4Db.Agent.Fencing;
 
 /// <summary>
-/// Keeps a primary that went down with its host from writing until a manager confirms it. A standby site may have been
+/// Keeps a primary that went down with its host, or while it was cut off, from writing until a manager confirms it.
+/// A standby site may have been
 /// promoted meanwhile, and the replicas at the old site would still acknowledge commits and renew the lease.
 /// </summary>
 internal static class SiteReturn
@@ -22,7 +23,7 @@ internal static class SiteReturn
         }
     }
 
-    /// <summary>Applies the rule when the host or the agent starts.</summary>
+    /// <summary>Applies the rule when the host or the agent starts, and when a server that is cut off has stopped.</summary>
     /// <returns>The lease from now on.</returns>
     public static StoredLease Guard(StoredLease lease, DatabaseProcess server, IDatabase database)
     {

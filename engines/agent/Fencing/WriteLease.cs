@@ -74,6 +74,9 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
         Answers.Exists(terms => terms.Verdict == LeaseTerms.Replaced)
         && (State.AwaitsManager || Confirmations < State.Witnesses.Count);
 
+    /// <summary>No manager renews the lease, and one that does not answer may be promoting another site.</summary>
+    public bool IsCutOff => !IsGranted && Answers.Count < Managers;
+
     /// <summary>At least one manager knows the server as the primary.</summary>
     public bool IsGranted => Grants.Count > 0;
 

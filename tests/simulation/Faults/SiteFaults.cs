@@ -7,6 +7,7 @@ namespace Ham4Db.Simulator.Faults;
 internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorActions operators)
 {
     private static readonly TimeSpan DrillPatience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan TimeBetweenStarts = TimeSpan.FromSeconds(4);
 
     private World World => site.World;
 
@@ -61,6 +62,11 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
             site.Setup.SiteOf(Standbys[0].Number),
             World.Servers.Except(Standbys).Select(server => server.Host).ToList()
         );
+        if (blow.Fault.Variant % 4 == 3)
+        {
+            await StopBehindPartitionAsync(blow, lost, PromoteAsync);
+            return;
+        }
         await servers.FailPowerAsync(blow with { Server = Primary }, "the active site loses power", lost, PromoteAsync);
 
         async Task PromoteAsync() =>
@@ -70,6 +76,29 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
                 $"{Cluster}/promote-site?wait=20",
                 $$"""{"site":"{{standby}}","confirm":true}"""
             );
+    }
+
+    // The agents keep running, and the servers are started again before the link is back.
+    private async Task StopBehindPartitionAsync(Blow blow, List<Host> hosts, Func<Task> promoteAsync)
+    {
+        var cut = new Cut(hosts, [.. World.Hosts.Except(hosts)]);
+        var stopped = World.Servers.FindAll(server => hosts.Contains(server.Host));
+        World.Network.Cuts.Add(cut);
+        stopped.ForEach(server => server.StartBlockers++);
+        await blow.DuringAsync(
+            "the active site is cut off, and an operator stops its servers",
+            () => stopped.ForEach(server => server.Kill()),
+            () => { }
+        );
+        await promoteAsync();
+        foreach (var server in stopped.OrderBy(server => server.Reign))
+        {
+            server.StartBlockers--;
+            server.Start();
+            await World.Scheduler.DelayAsync(TimeBetweenStarts);
+        }
+        await World.Scheduler.DelayAsync(TimeBetweenStarts);
+        World.Network.Cuts.Remove(cut);
     }
 
     private async Task DrillAsync(Blow blow)
