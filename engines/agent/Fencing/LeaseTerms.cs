@@ -15,6 +15,7 @@ internal sealed record LeaseTerms(
 )
 {
     public const string Granted = "granted";
+    public const string Withheld = "withheld";
     public const string Replaced = "replaced";
     public const string NotPrimary = "notPrimary";
 }

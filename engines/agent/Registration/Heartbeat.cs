@@ -190,6 +190,12 @@ internal sealed class Heartbeat(
         var askedAt = time.GetTimestamp();
         var response = await SendAsync(client, server, Body(lease.State), cancellationToken);
         var answer = await ReadAsync(response, cancellationToken);
+
+        // A manager that waits for this lease to expire refuses the whole heartbeat, as agents without a lease require.
+        if (response.StatusCode == HttpStatusCode.Conflict && lease.IsRequired)
+        {
+            lease.HearManager(server, askedAt, new LeaseTerms(LeaseTerms.Withheld, []));
+        }
         if (!response.IsSuccessStatusCode)
         {
             var hint = response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
