@@ -104,6 +104,7 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
             StartedAt = instance.HasUptimeSeconds ? DateTimeOffset.FromUnixTimeSeconds(started) : null,
             ServesDataFolder = instance.Setup?.ServesDataFolder,
             StartsReadOnly = instance.Setup is { HasStartsReadOnly: true } setup ? setup.StartsReadOnly : null,
+            StartsAcknowledging = instance.Setup is { StartsAcknowledging: true },
             CanDemote = instance.CanDemote,
             Accounts = instance is { Engine: Engine.Opengauss, Setup.PrivilegedAccounts: var privileged }
                 ? new([.. privileged.Select(name => AgentFailures.Clean(name))])

@@ -216,6 +216,27 @@ public sealed class SetupTests(Supplies supplies)
     }
 
     [LongFact]
+    public async Task A_server_that_must_not_acknowledge_does_not_start_to_with_a_restart()
+    {
+        const string Placed = "grep -rq 'rpl_semi_sync_slave_enabled = OFF' /etc/mysql";
+        await using var lab = new Lab(supplies, "mariadb");
+        using var shop = new Shop(lab);
+        await lab.AddAsync(Smallest);
+        await JoinAsync(shop);
+        await shop.RunAsync("m1", Create);
+
+        await shop.RunAsync("m1", "ham4db place db3 --acknowledge never");
+        await lab.UntilAsync("db3", Placed);
+        await lab.RunAsync("m1", "systemctl stop ham4db");
+        await lab.RunAsync("db3", "systemctl restart mariadb");
+
+        Assert.Equal("0", await lab.QueryAsync("db3", "SELECT @@rpl_semi_sync_slave_enabled"));
+        await lab.RunAsync("m1", "systemctl start ham4db");
+        await lab.UntilAsync("m1", "ham4db place db3 --acknowledge allow");
+        await lab.UntilAsync("db3", $"if {Placed}; then exit 1; fi");
+    }
+
+    [LongFact]
     public async Task MySQL_is_created_with_the_operators_own_CA()
     {
         await supplies.AddMySqlAsync();

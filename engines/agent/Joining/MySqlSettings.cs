@@ -65,6 +65,8 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
         || running.ContainsKey("rpl_semi_sync_master_enabled")
         || running.ContainsKey("rpl_semi_sync_slave_enabled");
 
+    private string ReplicaSide => $"rpl_semi_sync_{(HasOldPlugins ? "slave" : "replica")}_enabled";
+
     private IEnumerable<MySqlSetting> All =>
         Common.Concat(IsMariaDb ? MariaDb : MySql).Concat(installs || IsInstalled ? Identity : []);
 
@@ -80,7 +82,7 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
                 "ON",
                 SettingUse.Online
             ),
-            new($"rpl_semi_sync_{(HasOldPlugins ? "slave" : "replica")}_enabled", "ON", SettingUse.AtStart),
+            new(ReplicaSide, "ON", SettingUse.AtStart),
         ];
 
     private static IEnumerable<MySqlSetting> MariaDb =>
@@ -168,6 +170,10 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
                 _ => variable,
             };
     }
+
+    /// <summary>The option file of a server that may acknowledge the commits of only some primaries.</summary>
+    public string ToPlacementFile() =>
+        $"# Written by Ham4Db. The managers decide whether this server acknowledges commits.\n[mysqld]\nloose_{ReplicaSide} = OFF\n";
 
     public bool CanSetOnline(MySqlSetting setting) =>
         setting.Use == SettingUse.Online && running.ContainsKey(setting.Name);

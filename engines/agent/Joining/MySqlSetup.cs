@@ -14,6 +14,9 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
              + (SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'test')
         """;
 
+    // The server reads option files in the order of their names, so this one overrides Ham4Db's other one.
+    private string PlacementFile => Path.Combine(Path.GetDirectoryName(host.OptionFile)!, "zzz-ham4db-placement.cnf");
+
     public async Task<SetupAnswer> RunAsync(SetupRequest request, CancellationToken cancellationToken)
     {
         if (request.Step is SetupStep.SetupStart or SetupStep.SetupStop)
@@ -32,6 +35,12 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
             case SetupStep.SetupConfigure:
                 await ReloadCertificateAsync(settings);
                 await ConfigureAsync(request.Installs, request.Restarts, settings);
+                break;
+            case SetupStep.SetupStartAcknowledging:
+                File.Delete(PlacementFile);
+                break;
+            case SetupStep.SetupStartWithoutAcknowledging:
+                await SystemSetup.WriteAsync(PlacementFile, settings.ToPlacementFile(), SystemSetup.ForAll);
                 break;
             case SetupStep.SetupAwaitCopy:
                 await AwaitCopyAsync(request, running, settings);

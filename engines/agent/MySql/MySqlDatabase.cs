@@ -58,6 +58,7 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
                 PendingRestart = { PendingOptions.Find(configured, variables) },
                 ServesDataFolder = pid > 0 && pid == DataLock.FindHolder(variables["datadir"]).Pid,
                 StartsReadOnly = StartsReadOnly(pid),
+                StartsAcknowledging = StartOptions.Acknowledge(configured),
                 Account = server.User,
             };
         }

@@ -12,6 +12,8 @@ internal static class StartOptions
     private static readonly string[] Groups = ["[mysqld]", "[server]"];
     private static readonly string[] MariaDbGroups = [.. Groups, "[mariadb]", "[mariadbd]"];
 
+    private static readonly string[] ReplicaSide = ["rpl_semi_sync_slave_enabled", "rpl_semi_sync_replica_enabled"];
+
     /// <summary>Whether the option files and arguments of a process set read_only; false if that is unknown.</summary>
     public static bool AreReadOnly(int pid, string dataFolder, bool isMariaDb) =>
         OrUnknown(() => AreReadOnly(ArgumentsOf(pid), dataFolder, isMariaDb), unknown: false);
@@ -29,10 +31,13 @@ internal static class StartOptions
 
     internal static bool AreReadOnly(IEnumerable<string> arguments, bool isMariaDb) =>
         LastValues(ReadGiven(arguments, isMariaDb))
-            .Any(option =>
-                option.Key is "read_only" or "super_read_only"
-                && option.Value.ToUpperInvariant() is "ON" or "1" or "TRUE"
-            );
+            .Any(option => option.Key is "read_only" or "super_read_only" && IsOn(option.Value));
+
+    /// <summary>Whether the result of <see cref="ReadAll"/> makes a replica acknowledge commits.</summary>
+    public static bool Acknowledge(IReadOnlyDictionary<string, string> options) =>
+        ReplicaSide.Any(name => IsOn(options.GetValueOrDefault(name, "")));
+
+    private static bool IsOn(string value) => value.ToUpperInvariant() is "ON" or "1" or "TRUE";
 
     private static T OrUnknown<T>(Func<T> read, T unknown)
     {

@@ -52,6 +52,23 @@ public static class MemberPlacement
             ? one.FindReplicaSide(other)
             : null;
 
+    /// <summary>
+    /// Whether a member may acknowledge from its start, whichever server of its site is the primary. Otherwise, a restart
+    /// behind a partition would let it acknowledge commits that a failover does not look for.
+    /// </summary>
+    public static bool MayStartAcknowledging(this ClusterTopology topology, ClusterMember member)
+    {
+        if (member.Placement is not { } placement)
+        {
+            return true;
+        }
+        var zone = member.FindZone();
+        var hasOwnZone =
+            zone.Length > 0
+            && !topology.SiteOf(member).Any(other => other.Key != member.Key && other.FindZone() == zone);
+        return !placement.Of(member.Key).NeverAcknowledge && (hasOwnZone || !placement.AcrossZones);
+    }
+
     /// <summary>The direct replicas at a source's own site. Those at another site say nothing about its failure.</summary>
     public static IReadOnlyList<ClusterMember> LocalReplicasOf(this ClusterTopology topology, InstanceKey key) =>
         topology.Members.GetValueOrDefault(key) is { Placement: not null } source

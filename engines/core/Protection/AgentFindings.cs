@@ -24,6 +24,9 @@ public sealed record AgentFindings
     /// <summary>The option files and arguments of a MySQL or MariaDB server set read_only.</summary>
     public bool? StartsReadOnly { get; init; }
 
+    /// <summary>They make it acknowledge the commits of its source.</summary>
+    public bool StartsAcknowledging { get; init; }
+
     /// <summary>The agent can make a replaced PostgreSQL primary start as a standby.</summary>
     public bool CanDemote { get; init; }
 

@@ -26,6 +26,7 @@ internal static class LackCode
     public const string WeakDurability = "weak-durability";
     public const string StartUnknown = "start-unknown";
     public const string StartsWritable = "starts-writable";
+    public const string StartsAcknowledging = "starts-acknowledging";
     public const string AccountsUnknown = "accounts-unknown";
     public const string PrivilegedAccounts = "privileged-accounts";
     public const string DataLossPolicy = "data-loss-policy";

@@ -12,7 +12,23 @@ internal static class StartLacks
     private const int MostNames = 10;
 
     public static IEnumerable<ProtectionLack> Of(ProtectionFacts facts) =>
-        facts.Reachable.SelectMany(server => OfServer(facts, server.Snapshot));
+        facts.Reachable.SelectMany(server => OfServer(facts, server.Snapshot).Concat(OfPlacement(facts, server)));
+
+    private static IEnumerable<ProtectionLack> OfPlacement(ProtectionFacts facts, ClusterMember server)
+    {
+        if (
+            facts.SetupOf(server.Key)?.Agent is { StartsAcknowledging: true }
+            && !facts.Topology.MayStartAcknowledging(server)
+        )
+        {
+            yield return new(
+                LackCode.StartsAcknowledging,
+                "After a restart, the server may acknowledge commits although its placement forbids that.",
+                "Set rpl_semi_sync_slave_enabled or rpl_semi_sync_replica_enabled to OFF in my.cnf. On a joined host, the managers do that.",
+                [server.Key]
+            );
+        }
+    }
 
     private static IEnumerable<ProtectionLack> OfServer(ProtectionFacts facts, InstanceSnapshot server)
     {

@@ -120,6 +120,7 @@ public static class ServiceRegistration
         services.AddSingleton<FleetStore>();
         services.AddSingleton<DataDiskCheck>();
         services.AddSingleton<MemoryFallback>();
+        services.AddSingleton<StartOptionUpkeep>();
         services.AddSingleton<ServiceMetrics>();
         services.TryAddSingleton<IHostQueues, NoQueueMetrics>();
         services.AddSingleton<TopologyReader>();

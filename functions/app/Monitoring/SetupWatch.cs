@@ -5,7 +5,12 @@ using Ham4Db.Functions.Readiness;
 namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>Inspects the members that have agents from time to time. The results feed the verdict on protection only.</summary>
-public sealed class SetupWatch(SetupInspection inspection, BackgroundTasks background, TimeProvider time)
+public sealed class SetupWatch(
+    SetupInspection inspection,
+    StartOptionUpkeep startOptions,
+    BackgroundTasks background,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
@@ -28,7 +33,7 @@ public sealed class SetupWatch(SetupInspection inspection, BackgroundTasks backg
         var due = topology.Members.Values.Where(IsDue).ToList();
         if (due.Count > 0)
         {
-            _running = Task.WhenAll(due.Select(member => InspectAsync(member, cancellationToken)));
+            _running = Task.WhenAll(due.Select(member => InspectAsync(topology, member, cancellationToken)));
             background.Observe(_running);
         }
     }
@@ -57,22 +62,27 @@ public sealed class SetupWatch(SetupInspection inspection, BackgroundTasks backg
         }
 
         var interval = last.Setup.Agent is { IsLoggedIn: true } ? Interval : RetryInterval;
-        return time.GetElapsedTime(last.At) >= interval;
+        return time.GetElapsedTime(last.At) >= interval || last.Placement != member.Placement;
     }
 
-    private async Task InspectAsync(ClusterMember member, CancellationToken cancellationToken)
+    private async Task InspectAsync(ClusterTopology topology, ClusterMember member, CancellationToken cancellationToken)
     {
         var setup = new ServerSetup(member.Key);
         try
         {
             setup = await inspection.CompleteAsync(setup, member, cancellationToken);
+            if (startOptions.IsDue(topology, member, setup))
+            {
+                await startOptions.RunAsync(topology, member, cancellationToken);
+                setup = await inspection.CompleteAsync(setup, member, cancellationToken);
+            }
         }
         finally
         {
             // Whatever went wrong, an older result is no longer evidence.
-            _results[member.Key] = new(setup, member.Restarts, time.GetTimestamp());
+            _results[member.Key] = new(setup, member.Restarts, member.Placement, time.GetTimestamp());
         }
     }
 
-    private sealed record Result(ServerSetup Setup, int Restarts, long At);
+    private sealed record Result(ServerSetup Setup, int Restarts, Placement? Placement, long At);
 }

@@ -331,6 +331,19 @@ public sealed class ProtectionVerdictTests
             [1],
             "Set read_only=ON"
         ),
+        ["a replica without a zone of its own starts acknowledging"] = new(
+            ServerFlavor.MariaDb,
+            f =>
+                f.Member(2, m => m with { Placement = new()
+                            {
+                                AcrossZones = true,
+                            }, Snapshot = m.Snapshot with { DataCenter = "" } })
+                    .Agent(2, a => a with { StartsAcknowledging = true })
+                    .Agent(3, a => a with { StartsAcknowledging = true }),
+            "starts-acknowledging",
+            [2],
+            "OFF"
+        ),
         ["MySQL starts writable"] = new(
             ServerFlavor.MySql,
             f => f.Agent(2, a => a with { StartsReadOnly = false }),

@@ -61,6 +61,12 @@ internal sealed class MariaDbSiteLab : SiteLab
             Token
         );
         _agents = new MySqlAgent?[hosts.Count];
+
+        // These share a zone, so only the manager may let them acknowledge.
+        foreach (var server in _topology.Servers.Take(2))
+        {
+            await server.AddSettingsAsync(["rpl-semi-sync-slave-enabled=OFF"], Token);
+        }
         await _topology.Primary.ExecuteAsync($"GRANT SELECT ON mysql.* TO {_topology.ManagerUser}", Token);
         return new()
         {

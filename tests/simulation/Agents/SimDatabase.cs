@@ -70,7 +70,12 @@ internal abstract class SimDatabase(Server server, AgentOptions options, SimProc
 
     public Task<Setup?> InspectSetupAsync(CancellationToken cancellationToken) =>
         Task.FromResult<Setup?>(
-            new() { ServesDataFolder = true, StartsReadOnly = server is not BinlogServer { StartsReadOnly: false } }
+            new()
+            {
+                ServesDataFolder = true,
+                StartsReadOnly = server is not BinlogServer { StartsReadOnly: false },
+                StartsAcknowledging = server is BinlogServer { StartsAcknowledging: true },
+            }
         );
 
     public async Task AllowWritesAsync(CancellationToken cancellationToken)

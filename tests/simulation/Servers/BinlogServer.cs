@@ -25,6 +25,10 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
 
     public bool StartsReadOnly => Number != 1 || !Setup.StartsWritable;
 
+    /// <summary>The protected setup turns that off for servers that share a zone.</summary>
+    public bool StartsAcknowledging =>
+        Setup.Waiting != Scenarios.Waiting.Never && Setup.Zones.Count(zone => zone == Setup.Zones[Number - 1]) < 2;
+
     public override bool AcceptsWrites => Phase == ServerPhase.Running && !IsReadOnly;
 
     /// <summary>The index of the log at which each file begins. Entries before the first file are purged.</summary>
@@ -247,6 +251,7 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
     {
         ReadOptionFile();
         IsReadOnly = true;
+        IsReplicaEnabled = Setup.Waiting != Scenarios.Waiting.Never;
 
         // The schema, and a rotation, as on any server in production.
         Append(new Entry(Origin: 1, Number: 1, Row: 0, SimClock.Origin));
@@ -328,7 +333,7 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
         IsReadOnly = StartsReadOnly;
         IsSourceEnabled = false;
         IsSourceActive = false;
-        IsReplicaEnabled = Setup.Waiting != Scenarios.Waiting.Never;
+        IsReplicaEnabled = StartsAcknowledging;
         TimeoutMilliseconds = Setup.Waiting == Scenarios.Waiting.Briefly ? 1000 : LongestTimeout;
     }
 
