@@ -96,6 +96,7 @@ public sealed class ClusterMonitor(
         var state = await cluster.ReadStateAsync(isToAct: false, cancellationToken);
         if (
             cluster.State.LastRecovery?.Epoch != state.LastRecovery?.Epoch
+            || cluster.State.LastOperation?.Uid != state.LastOperation?.Uid
             || cluster.State.Demoted.Count != state.Demoted.Count
             || state.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }
             || detached.IsFollowing
