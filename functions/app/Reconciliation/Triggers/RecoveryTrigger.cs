@@ -52,7 +52,9 @@ public sealed class RecoveryTrigger(
         var requests = AutoRecoveryPolicy
             .Automatic(record.Findings, options, record.Name, record.Alias)
             .Where(c =>
-                !IsSettledByDemotion(c.Finding, cluster.State) && !IsOwnDoing(c.Finding, topology, cluster.State)
+                !IsSettledByDemotion(c.Finding, cluster.State)
+                && !IsCandidateInDoubt(c.Kind, c.Finding, cluster.State)
+                && !IsOwnDoing(c.Finding, topology, cluster.State)
             )
             .Select(c => Request(c.Kind, c.Finding, record, topology) with { SilentReplicas = silent })
             .ToList();
@@ -114,6 +116,10 @@ public sealed class RecoveryTrigger(
         state.Demoted.Any(demoted =>
             demoted.Key == finding.Instance && !(demoted.ReturnedStale && finding.Code == AnalysisCode.OutdatedPrimary)
         );
+
+    // A candidate that may have been promoted only looks like a replica, and its followers may have its commits.
+    private static bool IsCandidateInDoubt(RecoveryKind kind, Finding finding, ClusterState state) =>
+        kind.ReplacesSource() && state.FindUnsettled()?.Recovery.Plan?.Candidate == finding.Instance;
 
     // A switchover shuts a PostgreSQL primary down, and openGauss restarts a server that hands its role over. A recovery of
     // that would take the epoch from the work that causes it; a primary that dies during an operation still counts.
