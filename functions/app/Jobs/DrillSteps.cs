@@ -106,10 +106,7 @@ internal sealed class DrillSteps(
         }
 
         var fault = job.Fault ?? DrillFault.Kill;
-        var duration =
-            fault == DrillFault.Kill
-                ? KillDuration
-                : Policies.ForGate(options, view.Topology, isWithoutStore: false).Tolerance + BeyondTolerance;
+
         try
         {
             var order = new DrillOrder(
@@ -117,7 +114,7 @@ internal sealed class DrillSteps(
                 view.State.Epoch,
                 new(primary.Key, primary.Snapshot, IsRunning: true),
                 fault,
-                duration
+                DurationOf(job, view)
             );
             await engines.For(primary.Key).Control!.StrikeAsync(order, cancellationToken);
         }
@@ -127,6 +124,37 @@ internal sealed class DrillSteps(
         }
 
         return struck;
+    }
+
+    private TimeSpan DurationOf(Job job, ClusterView view) =>
+        job.Fault == DrillFault.Isolate
+            ? Policies.ForGate(options, view.Topology, isWithoutStore: false).Tolerance + BeyondTolerance
+            : KillDuration;
+
+    // A drill that kept waiting would take the next real failure for its own, acknowledge it and switch back.
+    private async Task EnsureStillStruckAsync(Job job, DrillReport drill, CancellationToken cancellationToken)
+    {
+        var elapsed = time.GetUtcNow() - drill.StruckAt;
+        if (elapsed < KillDuration)
+        {
+            return;
+        }
+        var view = await checks.ProbeAsync(job.ClusterId, cancellationToken);
+        var hasReturned =
+            elapsed > DurationOf(job, view)
+            && view.State.ActiveRecovery is null
+            && view.Topology.Members.GetValueOrDefault(drill.Primary)
+                is { IsLastCheckValid: true, IsDemoted: false, Snapshot.IsReadOnly: false };
+        if (hasReturned)
+        {
+            throw OperationException.Refused($"{drill.Primary} returned before it was replaced.");
+        }
+        if (elapsed >= LongestFailover)
+        {
+            throw OperationException.Refused(
+                $"{drill.Primary} was not replaced within {LongestFailover.TotalMinutes} minutes. Its agent undoes the fault. See 'ham4db status {job.ClusterId}'."
+            );
+        }
     }
 
     private async Task<Job> AwaitFailoverAsync(Job job, DrillReport drill, CancellationToken cancellationToken)
@@ -144,11 +172,8 @@ internal sealed class DrillSteps(
             );
         if (failover is null)
         {
-            return time.GetUtcNow() - drill.StruckAt < LongestFailover
-                ? job
-                : throw OperationException.Refused(
-                    $"{drill.Primary} was not replaced within {LongestFailover.TotalMinutes} minutes. Its agent undoes the fault. See 'ham4db status {job.ClusterId}'."
-                );
+            await EnsureStillStruckAsync(job, drill, cancellationToken);
+            return job;
         }
 
         var outage = (long)(failover.EndedAt!.Value - drill.StruckAt).TotalMilliseconds;

@@ -45,7 +45,8 @@ internal sealed class JobDriver(
         }
 
         // Managers without their store know nothing of each other, and each would do the work.
-        if (store.DetachedSince is not null)
+        // One that works in memory would repeat it after a restart.
+        if (store.DetachedSince is not null || store.IsInMemory)
         {
             return Poll;
         }

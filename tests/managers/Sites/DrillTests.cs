@@ -57,6 +57,32 @@ public sealed class DrillTests
     }
 
     [LongFact]
+    public async Task A_drill_whose_primary_returns_does_not_wait_for_another_failure()
+    {
+        await using var lab = await SiteLab.StartAsync("postgresql", far: 0);
+        await lab.Manager.PostAsync(
+            $"api/v2/clusters/{lab.Name}/jobs",
+            new
+            {
+                kind = "drill",
+                fault = "isolate",
+                confirm = true,
+            }
+        );
+        await lab.Cluster.WaitAsync("the fault", () => MentionsAsync("Waiting for the failover"));
+
+        lab.Manager.Kill();
+        await Task.Delay(TimeSpan.FromSeconds(45), TimeProvider.System, Token);
+        await lab.Manager.StartAsync();
+
+        await lab.Cluster.WaitAsync("the end of the drill", () => MentionsAsync("returned before it was replaced"));
+        Assert.Equal(0, await lab.AwaitWritesAsync());
+
+        async Task<bool> MentionsAsync(string text) =>
+            $"{await lab.GetAsync("jobs")}".Contains(text, StringComparison.Ordinal);
+    }
+
+    [LongFact]
     public async Task Scheduled_work_survives_a_restart_of_the_manager_unless_it_is_canceled()
     {
         await using var lab = await SiteLab.StartAsync("mariadb", far: 0);
