@@ -19,6 +19,8 @@ internal sealed class Application(World world)
     private readonly HashSet<Server> _writable = [];
     private long _rows;
 
+    private int _newestReign;
+
     public event Action<Acknowledgment>? Acknowledged;
 
     public void Start() => world.Scheduler.Nature.Every(Interval, () => world.Servers.ForEach(Write));
@@ -51,6 +53,8 @@ internal sealed class Application(World world)
             _waitingSince.Remove(server);
             if (isCommitted)
             {
+                _newestReign = Math.Max(_newestReign, reign);
+                server.RetakeReign(_newestReign);
                 Acknowledged?.Invoke(new(row, server, reign, began, world.Now));
             }
         }

@@ -60,6 +60,7 @@ internal sealed class SimServerProcess(DatabaseOptions options, Server server) :
         if (server.Process is { IsDead: false, IsSignaled: true } process && process.Id == pid)
         {
             server.World.TellChange(server.Host, server, "resumes the server");
+            server.ResumedUnder = server.World.Servers.Max(other => other.Reign);
             process.Continue(StopCauses.Signal);
         }
     }

@@ -230,6 +230,25 @@ internal abstract class Server : IListener
         Senders.SendSoon();
     }
 
+    /// <summary>The newest reign of any server when its agent last resumed it.</summary>
+    public int ResumedUnder { get; set; }
+
+    /// <summary>
+    /// The undo of a promotion grants a suspended primary its writes by resuming it. That counts from its next commit,
+    /// and only if the promoted server has acknowledged none.
+    /// </summary>
+    public void RetakeReign(int lastAcknowledged)
+    {
+        if (
+            lastAcknowledged <= Reign
+            && Reign < ResumedUnder
+            && World.Servers.TrueForAll(other => other.Reign <= ResumedUnder)
+        )
+        {
+            BeginReign();
+        }
+    }
+
     protected void BeginReign()
     {
         Reign = World.NextReign();
