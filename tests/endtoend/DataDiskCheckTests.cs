@@ -1,6 +1,4 @@
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Store;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;
