@@ -168,6 +168,11 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     {
         lock (_lock)
         {
+            // The whole site may have been paused and replaced, which its own replicas cannot know.
+            if (State.HasStandbySite && _confirmations.Count > 0 && !Holds && !IsGranted)
+            {
+                State = State with { AwaitsManager = true };
+            }
             var witness = new Witness(name, agent, source.Digest);
             var others = State.Witnesses.Where(other => other.Name != name).ToList();
 

@@ -295,6 +295,14 @@ public static class HealthVerdict
             yield break;
         }
 
+        if (
+            primary is { RestartedReadOnly: true, LostAtRestart: "" }
+            && facts is { IsRecovering: false, Refusal: { } refusal }
+        )
+        {
+            yield return new(HealthCode.FailoverHeld, HealthState.AtRisk, refusal, "");
+        }
+
         var check = $"ham4db check {facts.Topology.ClusterId}";
         if (facts.Candidate is null || facts.Blockers.Any(blocker => blocker.Code != BlockerCode.NotAutomatic))
         {

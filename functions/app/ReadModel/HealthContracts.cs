@@ -1,3 +1,4 @@
+using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Protection;
@@ -111,6 +112,9 @@ internal static class StoredHealth
             return string.Join(' ', plan.Blockers.Select(blocker => blocker.Reason));
         }
 
-        return block?.Reason;
+        // Why a primary was not replaced does not explain why it stays read-only after its return.
+        var isObsolete =
+            primary is { IsLastCheckValid: true, LostAtRestart: "" } && block?.Code != AnalysisCode.NoWriteablePrimary;
+        return isObsolete ? null : block?.Reason;
     }
 }

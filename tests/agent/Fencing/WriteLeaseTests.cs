@@ -187,6 +187,22 @@ public sealed class WriteLeaseTests
         Assert.True(lease.Holds);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void With_a_standby_site_only_a_manager_revives_an_expired_lease(bool hasStandbySite)
+    {
+        var lease = LeaseOf(2);
+        var grant = Grant(lease) with { HasStandbySite = hasStandbySite };
+        lease.HearManager(Managers[0], _time.GetTimestamp(), grant);
+        lease.HearReplica("0", "", _time.GetTimestamp(), Primary);
+        _time.Advance(TimeSpan.FromMinutes(1));
+
+        lease.HearReplica("0", "", _time.GetTimestamp(), Primary);
+
+        Assert.Equal(!hasStandbySite, lease.Holds);
+        lease.HearManager(Managers[0], _time.GetTimestamp(), grant);
+        Assert.True(lease.Holds);
+    }
+
     private static LeaseTerms Grant(WriteLease lease, bool counts = true) =>
         new(LeaseTerms.Granted, [.. lease.State.Witnesses.Select(one => new LeaseReplica(one.Name, "", counts))]);
 

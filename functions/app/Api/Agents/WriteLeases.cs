@@ -1,4 +1,5 @@
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Sites;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.History;
@@ -107,6 +108,16 @@ internal sealed class WriteLeases(
             return Withheld;
         }
 
+        // This grant would wake a primary that has returned with its site.
+        var hasStandbySite = topology.Members.Values.Any(topology.IsAtStandbySite);
+        if (
+            isSuspended
+            && hasStandbySite
+            && (view.IsStale || SiteOutage.FindPossibleSuccessor(topology, state.Term?.Process) is not null)
+        )
+        {
+            return Withheld;
+        }
         var members = topology.SiteOf(primary).Count();
         return new(
             LeaseVerdict.Granted,
@@ -114,7 +125,7 @@ internal sealed class WriteLeases(
             options.SharesStorage() ? members : 0
         )
         {
-            HasStandbySite = topology.Members.Values.Any(topology.IsAtStandbySite),
+            HasStandbySite = hasStandbySite,
         };
     }
 

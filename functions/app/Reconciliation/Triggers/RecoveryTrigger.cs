@@ -3,6 +3,7 @@ using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
+using Ham4Db.Core.Sites;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Probing;
@@ -223,6 +224,17 @@ public sealed class RecoveryTrigger(
         if (request is { Kind: RecoveryKind.DeadPrimary, ReplacesLiving: false, Outage: null })
         {
             return new PlanBlocker(BlockerCode.WithinTolerance, $"No ping of {request.Primary} has failed yet.");
+        }
+
+        if (
+            request.Kind is RecoveryKind.DeadPrimary or RecoveryKind.ReadOnlyPrimary
+            && SiteOutage.FindPossibleSuccessor(topology, cluster.State.Term?.Process) is { } silent
+        )
+        {
+            return new PlanBlocker(
+                BlockerCode.NoQuorum,
+                $"The active site has restarted, and the site of {silent.Key} is silent and may have been promoted. If it was not, put {silent.Key} in downtime."
+            );
         }
 
         // A hopeless attempt would take the epoch from the rejoin or the repair that brings an acknowledger back.
