@@ -60,7 +60,7 @@ public sealed record SetDesiredState(DesiredState Desired, long Epoch)
     {
         var isRearranged =
             Desired.Placement != state.Desired.Placement
-            || state.Desired.Members.Any(entry => Desired.Find(entry.Key) is null);
+            || state.Desired.Members.Any(entry => Desired.Find(entry.Key) is null || HasStoppedAcknowledging(entry));
         return isRearranged && Logged.Length > 0 && term is { IsProtected: true } && term.Key == state.Term?.Key
             ? term with
             {
@@ -68,4 +68,10 @@ public sealed record SetDesiredState(DesiredState Desired, long Epoch)
             }
             : term;
     }
+
+    // A rule takes effect some time after it is stored.
+    private bool HasStoppedAcknowledging(DesiredMember before) =>
+        Desired.Placement is not null
+        && before.Seen is { Acknowledges: true }
+        && Desired.Find(before.Key)?.Seen is { Acknowledges: false };
 }

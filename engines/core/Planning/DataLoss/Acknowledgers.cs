@@ -120,13 +120,19 @@ sealed class Acknowledgers
 
     // The times only add suspects: a replica that ran after the primary's last report may have connected since.
     bool MayHaveAcknowledged(ClusterMember member) =>
-        IsWaitedFor(member)
+        (IsWaitedFor(member) || HasJustStopped(member))
         && (
             IsFenced
             || IsListed(member)
             || member.Snapshot.SeenAt + ProbeRound >= _primary.SeenAt
             || MayHaveReturned(member)
         );
+
+    // The term learns how far it has acknowledged only when the desired state learns that it has stopped.
+    bool HasJustStopped(ClusterMember member) =>
+        !member.MayAcknowledge(_old)
+        && _desired.Primary == _old.Key
+        && _desired.Find(member.Key)?.Seen is { Acknowledges: true };
 
     // A replica that was gone can return on the primary's side of a partition. Where the primary was seen to crash, that
     // leaves only the moment since its last probe, which only a protected cluster waits for.
