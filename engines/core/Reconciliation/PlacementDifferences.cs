@@ -34,7 +34,9 @@ internal static class PlacementDifferences
             var becomesLeader = StandbyLeader.IsLost(topology, source) && wanted.Key == topology.Primary!.Key;
             var isReady =
                 wanted is { IsLastCheckValid: true, Snapshot.Replication: null or { IsRunning: true } }
-                && !topology.IsDescendantOf(wanted.Key, replica.Key);
+                && !topology.IsDescendantOf(wanted.Key, replica.Key)
+                // One that has missed a failover would pass on what only the former primary has.
+                && (wanted.Key == topology.Primary!.Key || topology.IsDescendantOf(wanted.Key, topology.Primary.Key));
             yield return new(
                 replica.Key,
                 becomesLeader ? DifferenceKind.LostLeader : DifferenceKind.WrongSource,

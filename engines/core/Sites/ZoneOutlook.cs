@@ -151,7 +151,11 @@ public static class ZoneOutlook
 
         var loss = unreplicated.Length > 0 ? unreplicated : "only the commits that are on their way";
         var description = $"The standby site '{site.Name}' follows through {leader}. Its promotion would lose {loss}.";
-        return site.Servers.Count > topology.Desired.Durability.Acknowledgers
+        var successor = topology.Members[leader];
+        var acknowledgers = topology
+            .SiteOf(successor)
+            .Count(member => member.Key != leader && member.MayAcknowledge(successor));
+        return acknowledgers >= topology.Desired.Durability.Acknowledgers
             ? new(CheckTopic.Sites, CheckStatus.Pass, description)
             : new(
                 CheckTopic.Sites,

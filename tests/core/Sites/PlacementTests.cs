@@ -222,6 +222,50 @@ public sealed class PlacementTests
         Assert.Contains(expected, line.Description, StringComparison.Ordinal);
     }
 
+    [Theory, InlineData("abcDEF", false), InlineData("abcDDD", true)]
+    public void The_check_says_whether_a_standby_site_could_commit(string zones, bool hasTooFew)
+    {
+        var line = ZoneOutlook.Check(PlacedFleet.Of(zones).Topology, new(), new()).Last();
+
+        Assert.Equal(hasTooFew, line.Description.Contains("too few servers", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_lost_replica_blocks_the_failover_until_the_end_of_its_acknowledgments_is_stored()
+    {
+        var fleet = PlacedFleet.Of("abcd").Member([1], member => member with { HoldsProtectedTerm = true });
+        fleet.Change(2, server => server with { NeverAcknowledge = true });
+        fleet.Snapshot([2], s => s with { SemiSync = new() { IsAvailable = true } }).Dead(1).Invalid(2);
+
+        var plan = RecoveryPlanner.PlanDeadPrimary(
+            fleet.Topology,
+            TestFleet.Key(1),
+            new() { DataLoss = DataLossPolicy.Require }
+        );
+
+        Assert.Contains(plan.Blockers, blocker => blocker.Code == BlockerCode.UnreachableSibling);
+    }
+
+    [Theory]
+    [InlineData(10, 1000, true)]
+    [InlineData(1000, 1000, false)]
+    [InlineData(10, 10, false)]
+    public void A_silent_site_may_have_been_promoted_only_if_the_whole_active_site_has_restarted(
+        int replicaUptime,
+        int writerAge,
+        bool isSuspected
+    )
+    {
+        var fleet = PlacedFleet.Of("abcD").Invalid(4);
+        fleet.Snapshot([4], s => s with { SeenAt = TestFleet.Now.AddSeconds(-100) });
+        fleet.Snapshot([1, 2], s => s with { UptimeSeconds = 10 });
+        fleet.Snapshot([3], s => s with { UptimeSeconds = replicaUptime });
+
+        var silent = SiteOutage.FindPossibleSuccessor(fleet.Topology, TestFleet.Now.AddSeconds(-writerAge));
+
+        Assert.Equal(isSuspected, silent is not null);
+    }
+
     private static RecoveryPlan PlanFailover(TestFleet fleet) =>
         RecoveryPlanner.PlanDeadPrimary(fleet.Dead(1).Topology, TestFleet.Key(1), new RecoveryPolicy());
 
