@@ -49,9 +49,13 @@ internal static class UnfinishedTransitions
         }
 
         var state = Strand(Interrupt(closed, stopped), recovery, outcome.Stranded, now);
-        if (outcome.IsInDoubt && recovery.Plan is not null)
+
+        // After a restart, the local copy of the store can lack the plan, and the demotion that the merge will bring.
+        var plan = recovery.Plan
+            ?? (state.FindUnsettled() is null && outcome.Plan is { IsExecutable: true } ? outcome.Plan : null);
+        if (outcome.IsInDoubt && plan is not null)
         {
-            return Unsettle(state, recovery);
+            return Unsettle(state, recovery with { Plan = plan });
         }
 
         if (state.Unsettled?.Recovery.Uid == recovery.Uid)
