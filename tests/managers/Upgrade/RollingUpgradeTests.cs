@@ -92,7 +92,13 @@ public sealed class RollingUpgradeTests : IAsyncDisposable
     private async Task UpgradeManagerAsync(int recoveries)
     {
         Assert.Equal(0, await Cluster.Manager.StopAsync());
+        var stoppedAt = TimeProvider.System.GetUtcNow();
         await Cluster.Manager.StartAsync();
+
+        // The stored verdict is healthy too, but a manager replaces no unprotected primary that it has never reached.
+        await Cluster.WaitAsync("the new manager probes", async () =>
+            (await Cluster.FindAsync())?.GetProperty("probedAt").GetDateTimeOffset() > stoppedAt
+        );
         await AssertWholeAsync(recoveries);
     }
 
