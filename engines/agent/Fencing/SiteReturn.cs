@@ -6,8 +6,8 @@ namespace Ham4Db.Agent.Fencing;
 
 /// <summary>
 /// Keeps a primary that went down with its host, or while it was cut off, from writing until a manager confirms it.
-/// A standby site may have been
-/// promoted meanwhile, and the replicas at the old site would still acknowledge commits and renew the lease.
+/// A standby site may have been promoted meanwhile, and the replicas at the old site would still acknowledge commits
+/// and renew the lease.
 /// </summary>
 internal static class SiteReturn
 {
