@@ -30,10 +30,15 @@ public sealed class ReceiverStall
         return isDue && now - first.Since >= Patience;
     }
 
+    // A standby that has restarted reports the start of its segment as received, until its source writes again.
     private static bool IsBehind(ReplicationStatus channel, BinlogCoordinates written) =>
         !written.IsEmpty
         && !channel.Read.IsEmpty
-        && (channel.UsesWal ? channel.Read.Position < written.Position : channel.Read.CompareTo(written) < 0);
+        && (
+            channel.UsesWal
+                ? Math.Max(channel.Read.Position, channel.Executed.Position) < written.Position
+                : channel.Read.CompareTo(written) < 0
+        );
 
     private sealed record Standstill(BinlogCoordinates Read, BinlogCoordinates Written, DateTimeOffset Since);
 }

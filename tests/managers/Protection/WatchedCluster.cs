@@ -56,7 +56,8 @@ internal sealed class WatchedCluster : IAsyncDisposable
         {
             if (time.GetElapsedTime(started) > Patience)
             {
-                Assert.Fail($"Timed out waiting for: {what}\n{await FindAsync()}\n{Manager}");
+                var members = await Manager.TryGetAsync($"api/v2/clusters/{_primary}");
+                Assert.Fail($"Timed out waiting for: {what}\n{await FindAsync()}\n{Manager}\n{members}");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(200), time, Token);
