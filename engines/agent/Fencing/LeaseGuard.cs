@@ -207,7 +207,7 @@ internal sealed class LeaseGuard(
             && (await database.ReadSourceAsync(cancellationToken)).IsConnected
         )
         {
-            lease.Change(state => state.IsSuspended || state.AwaitsManager ? state : state with { Witnesses = [] });
+            lease.Change(state => state.IsSuspended || state.AwaitsManager ? state : state.Release());
         }
     }
 
@@ -227,7 +227,7 @@ internal sealed class LeaseGuard(
             }
             if (lease.IsRequired && IsFenced && !Server.Alive)
             {
-                lease.Change(state => state with { Witnesses = [], IsSuspended = false });
+                lease.Change(state => state.Release());
             }
             else if (lease.State.IsSuspended)
             {
@@ -235,7 +235,7 @@ internal sealed class LeaseGuard(
             }
             else if (lease.IsRequired && (lease.IsDisowned || (lease.IsReplaced && !MayWrite(Server))))
             {
-                lease.Change(state => state.IsSuspended ? state : state with { Witnesses = [] });
+                lease.Change(state => state.IsSuspended ? state : state.Release());
             }
         }
         finally
@@ -291,7 +291,7 @@ internal sealed class LeaseGuard(
         try
         {
             await StopWriterAsync(cancellationToken);
-            lease.Change(state => state with { Witnesses = [], IsSuspended = false });
+            lease.Change(state => state.Release());
         }
         finally
         {

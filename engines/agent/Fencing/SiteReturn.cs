@@ -27,8 +27,9 @@ internal static class SiteReturn
     /// <returns>The lease from now on.</returns>
     public static StoredLease Guard(StoredLease lease, DatabaseProcess server, IDatabase database)
     {
-        var hasOutlivedAgent = server.Alive && server.Pid == lease.WriterPid;
-        if (lease is not { HasStandbySite: true, Witnesses.Count: > 0 } || hasOutlivedAgent)
+        // The agent records the writer only while it has witnesses, which a new primary gets at its next heartbeat.
+        var hasOutlivedAgent = server.Alive && (server.Pid == lease.WriterPid || lease.Witnesses.Count == 0);
+        if (!lease.HasStandbySite || hasOutlivedAgent)
         {
             return lease;
         }

@@ -5,7 +5,7 @@ namespace Ham4Db.Agent.Fencing;
 /// <param name="WriterPid">The latest server process that was seen to be a primary.</param>
 /// <param name="IsSuspended">The lease expired, and the agent suspended the server.</param>
 /// <param name="IsOffered">A manager has answered with terms, so the rule for earlier managers does not apply.</param>
-/// <param name="HasStandbySite">The latest grant said that the cluster has a standby site.</param>
+/// <param name="HasStandbySite">A manager has said that the cluster has a standby site.</param>
 /// <param name="AwaitsManager">Witnesses cannot renew the lease; see <see cref="SiteReturn"/>.</param>
 internal sealed record StoredLease(
     IReadOnlyList<Witness> Witnesses,
@@ -14,7 +14,11 @@ internal sealed record StoredLease(
     bool IsOffered = false,
     bool HasStandbySite = false,
     bool AwaitsManager = false
-);
+)
+{
+    /// <summary>The lease of a server that is no longer a primary.</summary>
+    public StoredLease Release() => this with { Witnesses = [], IsSuspended = false, AwaitsManager = false };
+}
 
 /// <summary>A replica whose agent has confirmed that it follows this server.</summary>
 /// <param name="Name">The managers' name for it.</param>

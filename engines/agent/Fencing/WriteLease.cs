@@ -22,10 +22,17 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     private long _revokedAt = long.MinValue;
 
     public StoredLease State { get; private set; } =
-        options.Fencing.UsesLease ? stored : stored with { Witnesses = [] };
+        options.Fencing.UsesLease
+            ? stored
+            : stored with
+            {
+                Witnesses = [],
+                HasStandbySite = false,
+                AwaitsManager = false,
+            };
 
     /// <summary>Whether the server must hold the lease to accept writes.</summary>
-    public bool IsRequired => State.Witnesses.Count > 0;
+    public bool IsRequired => State.Witnesses.Count > 0 || State.AwaitsManager;
 
     /// <summary>The witnesses, and the replicas that may become witnesses.</summary>
     public IReadOnlyList<(string Name, string Agent)> Peers =>
@@ -145,12 +152,16 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
                 State = State with { IsOffered = false, Witnesses = [] };
             }
 
-            if (terms?.Verdict == LeaseTerms.Granted)
+            if (
+                terms?.Verdict == LeaseTerms.Granted
+                || (terms?.Verdict == LeaseTerms.NotPrimary && !IsRequired && options.Fencing.UsesLease)
+            )
             {
                 State = State with { HasStandbySite = terms.HasStandbySite };
             }
             var isConfirmed = IsGranted || Answers.Count(Consents) == Managers;
-            State = State with { AwaitsManager = State.AwaitsManager && IsRequired && !isConfirmed };
+            var needsNoLease = State.Witnesses.Count == 0 && (terms is null || IsDisowned);
+            State = State with { AwaitsManager = State.AwaitsManager && !isConfirmed && !needsNoLease };
             foreach (var replica in terms?.Replicas ?? [])
             {
                 HearRelayed(replica, askedAt);
@@ -219,7 +230,7 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
             var deniesMajority = answers.Exists(terms =>
                 terms is { Verdict: LeaseTerms.Granted, Members: > 0 } && (confirmations + 1) * 2 >= terms.Members
             );
-            var hasWitnesses = confirmations * 2 >= State.Witnesses.Count && !(State.AwaitsManager && IsRequired);
+            var hasWitnesses = confirmations * 2 >= State.Witnesses.Count && !State.AwaitsManager;
             return hasWitnesses || isUnopposed || deniesMajority;
         }
     }

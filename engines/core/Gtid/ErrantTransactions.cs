@@ -72,7 +72,7 @@ public static class ErrantTransactions
     public static GtidSet LeftBehind(InstanceSnapshot old, InstanceSnapshot successor, string promotedAt)
     {
         var own = GtidSet.Parse(old.GtidKind, old.ExecutedGtidSet);
-        var errant = MissingOn(successor, own);
+        var errant = MissingOn(successor, own).Union(OnRivalTimeline(old, own, successor, promotedAt));
         if (promotedAt.Length == 0 || own is not MariaDbGtidSet position)
         {
             return errant;
@@ -96,7 +96,7 @@ public static class ErrantTransactions
             held = held.Union(received);
         }
 
-        var errant = MissingOn(successor, held);
+        var errant = MissingOn(successor, held).Union(OnRivalTimeline(replica, held, successor, promotedAt));
         if (promotedAt.Length == 0 || held is not MariaDbGtidSet)
         {
             return errant;
@@ -149,4 +149,21 @@ public static class ErrantTransactions
             ? missing.Union(position.BeyondState(successor.BinlogState))
             : missing;
     }
+
+    // A site that has missed a failover gives its own promotion the same timeline number, so equal positions can hold
+    // different WAL. A standby that has never followed the successor cannot have the successor's.
+    static GtidSet OnRivalTimeline(
+        InstanceSnapshot standby,
+        GtidSet held,
+        InstanceSnapshot successor,
+        string promotedAt
+    ) =>
+        standby.Replication is { IsConnected: false, UsesArchive: false } channel
+        && channel.Source != successor.Key
+        && (held, Read(successor, successor.ExecutedGtidSet), Read(successor, promotedAt))
+            is (WalSet own, WalSet theirs, WalSet { IsEmpty: false } shared)
+        && own.Timeline == theirs.Timeline
+        && own.Timeline > shared.Timeline
+            ? own.Subtract(shared)
+            : GtidSet.Empty(held.Kind);
 }

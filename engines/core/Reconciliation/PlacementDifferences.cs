@@ -28,7 +28,11 @@ internal static class PlacementDifferences
             );
         }
 
-        if (FindSource(topology, replica) is { } wanted)
+        // No source accepts a standby whose WAL has diverged, and each attempt would postpone its rebuild.
+        var needsCopy =
+            replica is { ErrantGtidSet.Length: > 0, Snapshot.Replication: { UsesWal: true, IsConnected: false } }
+            && source.IsLastCheckValid;
+        if (!needsCopy && FindSource(topology, replica) is { } wanted)
         {
             // Followers move after the new leader, because each move waits until the leader has caught up with them.
             var becomesLeader = StandbyLeader.IsLost(topology, source) && wanted.Key == topology.Primary!.Key;

@@ -85,11 +85,14 @@ internal sealed class WriteLeases(
         var view = await reader.ReadAsync(new ClusterRecord { ClusterId = clusterId }, cancellationToken);
         var topology = view.Topology;
         var member = topology.Members.GetValueOrDefault(topology.CanonicalKey(entry.Key));
+        var hasStandbySite = topology.Members.Values.Any(topology.IsAtStandbySite);
         if (member is not { Snapshot.IsReplica: false } primary)
         {
             // An agent that has missed a whole switchover suspends a replica, and would wait for its lease forever.
             var isStuck = isSuspended && member is not null && HasOtherWriter(view, member);
-            return isStuck ? Replaced : NotPrimary;
+
+            // A replica can be promoted and lose its site before its next heartbeat.
+            return isStuck ? Replaced : NotPrimary with { HasStandbySite = hasStandbySite };
         }
 
         // The read model may lag, and no grant may follow the start of a failover.
@@ -109,7 +112,7 @@ internal sealed class WriteLeases(
         }
 
         // This grant would wake a primary that has returned with its site.
-        var hasStandbySite = topology.Members.Values.Any(topology.IsAtStandbySite);
+
         if (
             isSuspended
             && hasStandbySite

@@ -130,6 +130,16 @@ public sealed class RejoinReplica(
                 throw new InstanceOperationException(stale);
             }
             var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
+            if (
+                state.Term is { IsProtected: true }
+                && await StreamsFromFormerPrimaryAsync(mine, source, cancellationToken)
+            )
+            {
+                // The comparison needs a final position.
+                await replica.ApplyAsync(session => session.StopReceiverAsync(cancellationToken), cancellationToken);
+                mine = await replica.Session.ProbeAsync(cancellationToken);
+            }
+
             var promotedAt = state.Demoted.FirstOrDefault(d => d.Key == source)?.PromotedAt
                 ?? state
                     .LastRecovery?.Plan?.Steps.FirstOrDefault(s =>
@@ -163,6 +173,16 @@ public sealed class RejoinReplica(
             return $"{key} does not follow {primary}: {exception.Message}";
         }
     }
+
+    private async Task<bool> StreamsFromFormerPrimaryAsync(
+        InstanceSnapshot replica,
+        InstanceKey? source,
+        CancellationToken cancellationToken
+    ) =>
+        replica is { Key.Engine: DatabaseEngine.PostgreSql, Replication.IsConnected: true }
+        && source is { } key
+        && await engines.For(key).ProbeAsync(key, FailoverTimeouts.Probe, cancellationToken)
+            is { Snapshot.IsReplica: false };
 
     private string? WhyNot(InstanceSnapshot mine, InstanceSnapshot theirs, ClusterTopology topology, string promotedAt)
     {
