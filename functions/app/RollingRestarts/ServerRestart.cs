@@ -36,12 +36,18 @@ internal sealed class ServerRestart(
     {
         await BeginDowntimeAsync(run);
         await Task.Delay(DrainTime, time, run.Cancellation);
+
+        // An agent completes a restart even if the manager is lost with its store. A recovery starts an openGauss standby.
+        var staysDown =
+            HookCatalog.Of(options, HookCatalog.RollingRestart).Any()
+            || run.Step.Instance.Engine == DatabaseEngine.OpenGauss;
+        var command = staysDown ? InstanceCommand.Stop : InstanceCommand.Restart;
         await run.RepeatAsync(async () =>
         {
             var view = await checks.ProbeAsync(run.Restart, run.Cancellation);
             var objection = OperationGate.Refuse(view.State)
                 ?? RestartRules.CheckStop(view.Topology, run.Step.Instance);
-            return objection ?? await ControlAsync(run, InstanceCommand.Stop);
+            return objection ?? await ControlAsync(run, command);
         });
     }
 
