@@ -33,6 +33,12 @@ public sealed class TermExchange(
     private bool _hasSeenCopy;
     private Task _saving = Task.CompletedTask;
 
+    /// <summary>
+    /// The members that an agent's protected term names and that this store lacks, while no majority confirms that term.
+    /// This manager may be on the minority side of a partition, and cannot count the others as missing witnesses.
+    /// </summary>
+    public IReadOnlyList<InstanceKey> Undiscovered { get; private set; } = [];
+
     private List<InstanceKey> Members => [.. cluster.Instances.Keys.Order()];
 
     private bool HasAgents =>
@@ -70,6 +76,10 @@ public sealed class TermExchange(
         _hasSeenCopy |= copies.Values.Any(kept => kept?.Term is { IsProtected: true });
         await ExpectPrimaryAsync(copies, cancellationToken);
         var newest = TermCopy.FindNewest(copies) ?? await AskUndiscoveredAsync(copies);
+        Undiscovered =
+            newest is null && cluster.State.Term is not { IsProtected: true }
+                ? FindUndiscovered(copies.Values, members)
+                : [];
         if (newest is { } copy && TermCopy.IsNewer(copy, cluster.State))
         {
             await AdoptAsync(copy, client, cancellationToken);
@@ -79,7 +89,7 @@ public sealed class TermExchange(
         _asked = members.Count;
         _heard = copies.Count;
         var awaitsAgents = newest is null && _hasSeenCopy && time.GetElapsedTime(_createdAt) < TimeToRegister;
-        _isLearned = _heard * 2 > _asked && !awaitsAgents;
+        _isLearned = _heard * 2 > _asked && !awaitsAgents && Undiscovered.Count == 0;
         return false;
     }
 
@@ -105,6 +115,18 @@ public sealed class TermExchange(
         var first = protectedState with { TermRevision = protectedState.TermRevision + 1 };
         return await terms.TrySaveOnMajorityAsync(cluster.Id, first, Members, SaveTimeout);
     }
+
+    // A copy that lacks one of the present members stems from another cluster.
+    private static List<InstanceKey> FindUndiscovered(IEnumerable<ClusterState?> copies, List<InstanceKey> members) =>
+        [
+            .. copies
+                .OfType<ClusterState>()
+                .Where(copy => copy.Term is { IsProtected: true })
+                .Select(TermCopy.MembersOf)
+                .Where(named => members.TrueForAll(named.Contains))
+                .SelectMany(named => named)
+                .Except(members),
+        ];
 
     // A primary whose replicas are all down is discovered alone. Of several such clusters, only its own takes the term.
     private async Task<ClusterState?> AskUndiscoveredAsync(IReadOnlyDictionary<InstanceKey, ClusterState?> copies)

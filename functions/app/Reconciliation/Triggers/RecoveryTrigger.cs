@@ -237,6 +237,14 @@ public sealed class RecoveryTrigger(
             );
         }
 
+        if (request.Kind == RecoveryKind.DeadPrimary && terms.Undiscovered is [_, ..] undiscovered)
+        {
+            return new PlanBlocker(
+                BlockerCode.NoQuorum,
+                $"The agents name members that this manager has not reached: {string.Join(", ", undiscovered)}. To proceed anyway, run 'ham4db recover {request.Primary}'."
+            );
+        }
+
         // A hopeless attempt would take the epoch from the rejoin or the repair that brings an acknowledger back.
         if (request.Kind == RecoveryKind.SemiSyncReplicas && cluster.State.Term is { IsProtected: true })
         {
