@@ -83,6 +83,11 @@ public sealed class SelfFencingWait(
             && topology.LocalReplicasOf(key).All(replica => replica.IsLastCheckValid);
         if (wait > TimeSpan.Zero && (!isStarved || options.PromoteUnreachedAfterSeconds > 0))
         {
+            // A silent member was not stopped, and each further probe of it would prolong the outage.
+            List<InstanceKey> responding =
+            [
+                .. topology.Members.Values.Where(m => m.IsLastCheckValid).Select(m => m.Key),
+            ];
             var hasReturned = false;
             await timeline.StepAsync(
                 input.Ticket,
@@ -91,7 +96,7 @@ public sealed class SelfFencingWait(
                 $"{key} could be neither reached nor made read-only: wait up to {Math.Ceiling(wait.TotalSeconds)} s, in which its agent stops it.",
                 async () =>
                 {
-                    hasReturned = await HoldAsync(input, wait, cancellationToken);
+                    hasReturned = await HoldAsync(input, responding, wait, cancellationToken);
                 },
                 cancellationToken
             );
@@ -99,7 +104,7 @@ public sealed class SelfFencingWait(
             {
                 return StepResult.NotDone($"{key} responds again; no replica was promoted.");
             }
-            if (isTrusted && testimony.FencesWithout(key, await FindStoppedAsync(input, cancellationToken)))
+            if (isTrusted && testimony.FencesWithout(key, await FindStoppedAsync(input, responding, cancellationToken)))
             {
                 return StepResult.Done;
             }
@@ -192,10 +197,15 @@ public sealed class SelfFencingWait(
 
     /// <summary>Refuses the agent's heartbeats for a time.</summary>
     /// <returns>Whether the primary answered meanwhile. It then keeps its role, because its new commits reach no replica.</returns>
-    private async Task<bool> HoldAsync(RecoveryStepInput input, TimeSpan wait, CancellationToken cancellationToken)
+    private async Task<bool> HoldAsync(
+        RecoveryStepInput input,
+        List<InstanceKey> responding,
+        TimeSpan wait,
+        CancellationToken cancellationToken
+    )
     {
         using var holding = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var expiry = WaitForExpiryAsync(input, Notice + wait, cancellationToken);
+        var expiry = WaitForExpiryAsync(input, responding, Notice + wait, cancellationToken);
         if (options.PromoteUnreachedAfterSeconds == 0)
         {
             expiry = Task.WhenAny(expiry, RevokeAsync(input.Request.Primary, holding.Token)).Unwrap();
@@ -252,7 +262,12 @@ public sealed class SelfFencingWait(
     }
 
     /// <summary>Ends when the lease has provably expired. Without a proof, that is after the end of the whole wait.</summary>
-    private async Task WaitForExpiryAsync(RecoveryStepInput input, TimeSpan term, CancellationToken cancellationToken)
+    private async Task WaitForExpiryAsync(
+        RecoveryStepInput input,
+        List<InstanceKey> responding,
+        TimeSpan term,
+        CancellationToken cancellationToken
+    )
     {
         var silence = TimeSpan.Zero;
         try
@@ -260,7 +275,7 @@ public sealed class SelfFencingWait(
             // An operator's own minimum wait is kept.
             if (options.PromoteUnreachedAfterSeconds == 0)
             {
-                var stopped = await FindStoppedAsync(input, cancellationToken);
+                var stopped = await FindStoppedAsync(input, responding, cancellationToken);
                 silence = await testimony.FindLeaseSilenceAsync(input.Request.Primary, stopped, cancellationToken);
             }
         }
@@ -277,15 +292,15 @@ public sealed class SelfFencingWait(
 
     private async Task<IEnumerable<InstanceKey>> FindStoppedAsync(
         RecoveryStepInput input,
+        List<InstanceKey> responding,
         CancellationToken cancellationToken
     )
     {
-        var key = input.Request.Primary;
         await agents.RefreshAsync(cancellationToken);
-        var topology = await reader.ProbeAsync(
+        var topology = await reader.LookAsync(
             input.Ticket.ClusterId,
+            responding,
             ProbeTimeouts.Patience(process, input.Request.SeenBy, FailoverTimeouts.Probe),
-            key,
             cancellationToken
         );
         return topology
