@@ -24,6 +24,8 @@ byte waiting = ONLY(OLD); /* The servers whose commits wait for a replica. */
 byte acknowledgedBy;      /* The servers that have acknowledged a commit since the plan. */
 bool moveRecorded;        /* The timeline has the step that points the sibling at the candidate. */
 bool lateReset, lateGrant, lateMove;
+bool showsCandidateLog;   /* The sibling has a commit of the candidate, at least in its relay log. */
+bool hasSiblingRestarted;
 
 inline checkLoss() {
     members = (course == Completed -> ONLY(OLD) : (course == Undone -> ONLY(CANDIDATE) : 0));
@@ -83,6 +85,20 @@ end:
     }
     :: d_step { course == InDoubt && HAS(running, OLD) && STARVED -> undo() }
 
+    /* The candidate is silent, and the sibling speaks for it. The sibling's lock ends a move that is on its way. */
+    :: d_step {
+        course == InDoubt && HAS(running, SIBLING) && showsCandidateLog ->
+        printf("the manager completes the promotion without the candidate\n");
+        course = Completed;
+        checkLoss()
+    }
+    :: d_step {
+        course == InDoubt && HAS(running, OLD) && HAS(running, SIBLING) && !showsCandidateLog &&
+        !(cut_off_needs_no_restart && hasSiblingRestarted) ->
+        lateMove = lateMove && !cut_off_takes_lock;
+        undo()
+    }
+
     /* A manager without the store keeps the promotion in doubt, unless the agents show it a later term. */
     :: d_step {
         course == Undone && !undo_begins_term ->
@@ -115,6 +131,7 @@ end:
                 printf("server %d acknowledges a commit\n", chosen);
                 CHECK(G2_replicated, FOLLOWERS(chosen) != 0);
                 acknowledgedBy = acknowledgedBy | ONLY(chosen);
+                showsCandidateLog = showsCandidateLog || chosen == CANDIDATE;
                 checkLoss()
             :: else
             fi;
@@ -123,7 +140,14 @@ end:
     }
     :: atomic {
         faultsLeft > 0 && running != 0 -> choose(running);
-        d_step { faultsLeft--; crash(chosen); waiting = waiting & ~ONLY(chosen); chosen = 0 }
+        d_step {
+            faultsLeft--;
+            crash(chosen);
+            waiting = waiting & ~ONLY(chosen);
+            hasSiblingRestarted = hasSiblingRestarted || chosen == SIBLING;
+            showsCandidateLog = showsCandidateLog && chosen != SIBLING;
+            chosen = 0
+        }
     }
     :: atomic { running != ALL -> choose(~running); d_step { running = running | ONLY(chosen); chosen = 0 } }
     od

@@ -62,7 +62,9 @@ SAFEGUARD(grant_restores_durability) /* Whoever makes a server writable first ma
 SAFEGUARD(doubt_keeps_replicas_off)  /* While a promotion is in doubt, no replica returns to the old primary. */
 SAFEGUARD(complete_without_source)   /* A candidate that has lost its source is promoted, and not undone. */
 SAFEGUARD(undo_begins_term)          /* An undo stores a new term before it reopens the old primary. */
-SAFEGUARD(starved_needs_no_move)     /* A silent candidate is given up only if no move to it was begun. */
+SAFEGUARD(starved_needs_no_move)     /* The timeline rules out a commit only if no move to the candidate was begun. */
+SAFEGUARD(cut_off_needs_no_restart)  /* A replica that has restarted proves nothing about a silent candidate. */
+SAFEGUARD(cut_off_takes_lock)        /* The undo locks each replica before it takes it from a silent candidate. */
 SETTING(doubt, 0)                    /* Checks that instead of the rest of the protocol. */
 SETTING(reach_resumed, 0)            /* Goal: a promotion that was given up is resumed. */
 SETTING(reach_starved_undo, 0)       /* Goal: the old primary gets its role back while the candidate is down. */

@@ -105,7 +105,12 @@ static class PlanSteps
             .. ahead.Select(m => Repoint(candidate, stage: 2, m)),
         ];
         var stage = ahead.Count > 0 ? 3 : 1;
-        steps.Add(new(stage++, PlanStepKind.DemoteOldPrimary, old, null, EngineOperations.DescribeFence(old)));
+        steps.Add(
+            new(stage++, PlanStepKind.DemoteOldPrimary, old, null, EngineOperations.DescribeFence(old))
+            {
+                GtidSet = candidate.Context.Old.Snapshot.ExecutedGtidSet,
+            }
+        );
         // In a circle the old primary may hold back what another has written: it has to pass that on first.
         if (candidate.Context.Topology.SourceOf(old) is { } upstream && upstream.Key != key)
         {

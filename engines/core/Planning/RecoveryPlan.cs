@@ -78,6 +78,19 @@ public sealed record RecoveryPlan : StoredRecord
     public bool HasRestarted(InstanceSnapshot candidate) =>
         CandidateStartedAt is { } planned && candidate.StartedAt is { } started && started != planned;
 
+    /// <summary>What the candidate has at least at its promotion, as far as the plan knew; empty if that is unknown.</summary>
+    public string FindPlannedSet() =>
+        Steps
+            .LastOrDefault(step =>
+                step.GtidSet.Length > 0
+                && (
+                    step.Kind == PlanStepKind.DemoteOldPrimary
+                    || (step.Kind == PlanStepKind.WaitForApply && step.Target == Candidate)
+                )
+            )
+            ?.GtidSet
+        ?? "";
+
     /// <summary>The plan of a switchover with the position that its candidate has waited for, if that is known.</summary>
     public RecoveryPlan WithFinalSet(string? gtidSet) =>
         this with

@@ -24,10 +24,9 @@ public static class Differences
             : [.. interrupted, .. FindMissingWitnesses(topology, primary)];
     }
 
-    // Only its replicas can replace a primary, so one that failed before any followed it still gets them.
+    // Only its replicas can replace a primary, so one that failed before they followed it still gets them.
     private static IEnumerable<Difference> FindMissingWitnesses(ClusterTopology topology, ClusterMember primary) =>
         primary is { HoldsProtectedTerm: true, Key.Engine: not DatabaseEngine.OpenGauss }
-        && topology.ReplicasOf(primary.Key).Count == 0
             ? topology
                 .SiteOf(primary)
                 .Where(member => member is { IsLastCheckValid: true, IsDemoted: false, Snapshot.IsReplica: true })

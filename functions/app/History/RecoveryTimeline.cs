@@ -23,6 +23,9 @@ public sealed class RecoveryTimeline(FleetStore store, ServiceMetrics metrics, T
     /// <summary>The step that stops a replica receiving from the old primary.</summary>
     public const string StopReceiver = "stop-receiver";
 
+    /// <summary>The step that keeps a replica from acknowledging the commits of a silent candidate.</summary>
+    public const string CutOff = "cut-off-candidate";
+
     /// <summary>The step that takes the role from a healthy primary.</summary>
     public const string Demote = "demote-old-primary";
 

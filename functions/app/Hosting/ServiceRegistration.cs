@@ -182,6 +182,7 @@ public static class ServiceRegistration
         services.AddSingleton<ReplayCheck>();
         services.AddSingleton<LateArrivals>();
         services.AddSingleton<Reinstatement>();
+        services.AddSingleton<SilentCandidates>();
         services.AddSingleton<ReplicaStart>();
         services.AddSingleton<CommitLockRelease>();
         services.AddSingleton<CandidateCatchUp>();

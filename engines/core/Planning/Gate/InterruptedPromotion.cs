@@ -25,6 +25,9 @@ public sealed record InterruptedPromotion(
     /// <summary>The process of the old primary when the change began; null if unknown.</summary>
     public FailedProcess? Process { get; init; }
 
+    /// <summary>What the replicas show about a candidate that does not respond; null if they show nothing.</summary>
+    public SilentCandidate? Silent { get; init; }
+
     private List<ClusterMember> Responding => [.. Topology.Members.Values.Where(member => member.IsLastCheckValid)];
 
     /// <summary>
@@ -76,9 +79,14 @@ public sealed record InterruptedPromotion(
         );
         var promoted = responding.Exists(member => HasKeptRole(member.Snapshot, Plan, Process)) ? [] : Promoted;
         var silent = promoted.Except(responding.Select(member => member.Key));
-        if (isOperatorsTurn || silent.Any(key => !IsStarved(key)))
+        if (isOperatorsTurn)
         {
             return PromotionCourse.Wait;
+        }
+
+        if (silent.Any(key => !IsStarved(key) && !(key == Plan.Candidate && Silent?.HasCommittedNothing() == true)))
+        {
+            return Silent?.FindProof() is null ? PromotionCourse.Wait : PromotionCourse.Complete;
         }
 
         var candidate = responding.Find(member => member.Key == Plan.Candidate && promoted.Contains(member.Key));

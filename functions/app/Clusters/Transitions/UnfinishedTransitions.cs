@@ -14,6 +14,7 @@ internal static class UnfinishedTransitions
     private static readonly HashSet<string> StopsReplica =
     [
         RecoveryTimeline.StopReceiver,
+        RecoveryTimeline.CutOff,
         RecoveryTimeline.WaitForApply,
         RecoveryTimeline.Promote,
     ];
@@ -96,7 +97,7 @@ internal static class UnfinishedTransitions
     }
 
     /// <summary>
-    /// The decisions in which the running failover can no longer be completed: its old primary has a new term, and its
+    /// The decisions in which the running promotion can no longer be completed: its old primary has a new term, and its
     /// candidates rejoin like former primaries.
     /// </summary>
     public static ClusterState Reinstate(ClusterState state, IReadOnlyList<InstanceKey> stranded, DateTimeOffset now)
@@ -178,8 +179,7 @@ internal static class UnfinishedTransitions
 
     // Only this shows a MariaDB candidate's own commits, because the primary's later GTIDs hide them.
     private static string FindCaughtUpSet(RecoveryPlan? plan, InstanceKey candidate) =>
-        plan?.Steps.FirstOrDefault(step => step.Kind == PlanStepKind.WaitForApply && step.Target == candidate)?.GtidSet
-        ?? "";
+        plan?.Candidate == candidate ? plan.FindPlannedSet() : "";
 
     private static ClusterState Strand(
         ClusterState state,

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Recovery;
@@ -13,6 +14,7 @@ public sealed class UnsettledWork(
     MonitoredCluster cluster,
     StartThrottle starts,
     FleetStore store,
+    AgentTestimony agents,
     GlobalSwitchCache globalSwitch,
     Ham4DbOptions options,
     TimeProvider time
@@ -43,7 +45,15 @@ public sealed class UnsettledWork(
         }
 
         var steps = await store.Steps.ListAsync(recovery.Uid, cancellationToken);
-        var interrupted = PromotionOutcomes.Describe(cluster.State, topology, recovery.Plan!, steps);
+        var interrupted = PromotionOutcomes.Describe(cluster.State, topology, recovery.Plan!, steps) with
+        {
+            Silent = SilentCandidate.Find(
+                topology,
+                recovery.Plan!,
+                recovery.StartedAt,
+                agents.HasSuspended(recovery.Failed)
+            ),
+        };
 
         // Without the shared store, the timeline has only the steps that this host wrote.
         var isKnown = store.DetachedSince is null || interrupted.Promoted.Count > 0 || !recovery.IsAbandoned;

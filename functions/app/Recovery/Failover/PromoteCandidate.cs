@@ -29,6 +29,7 @@ public sealed class PromoteCandidate(
     LateArrivals late,
     CommitLockRelease commitLock,
     PromotionOutcomes promotions,
+    SilentCandidates silent,
     FleetStore store
 )
 {
@@ -52,6 +53,11 @@ public sealed class PromoteCandidate(
             );
             try
             {
+                if (await silent.TryCompleteAsync(input, claim, cancellationToken) is { } completed)
+                {
+                    return completed;
+                }
+
                 var xid = await PromoteAsync(input, claim, cancellationToken);
                 var repointed = await TryRepointAsync(input, context);
                 if (repointed is not { Errors: [] } && await promotions.IsLostAloneAsync(input, cancellationToken))
@@ -76,9 +82,10 @@ public sealed class PromoteCandidate(
             }
             catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
             {
-                if (attempt == Tries || await IsStillSilentAsync(input, exception, cancellationToken))
+                var isSilent = await IsStillSilentAsync(input, exception, cancellationToken);
+                if (attempt == Tries || isSilent)
                 {
-                    return await ReportFailureAsync(input, exception.Message, cancellationToken);
+                    return await ReportFailureAsync(input, exception.Message, isSilent, cancellationToken);
                 }
             }
         }
@@ -101,15 +108,15 @@ public sealed class PromoteCandidate(
     private async Task<PromotionResult> ReportFailureAsync(
         RecoveryStepInput input,
         string reason,
+        bool isSilent,
         CancellationToken cancellationToken
     )
     {
         var candidate = input.Plan!.Candidate!.Value;
         var begun = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, cancellationToken);
-        var outcome = begun.Contains(candidate)
-            ? await promotions.ResolveAsync(input, candidate, cancellationToken)
-            : StepOutcome.NotDone;
-        var isHarmless = outcome == StepOutcome.NotDone || await promotions.IsDownAsync(candidate, cancellationToken);
+        var isHarmless =
+            !begun.Contains(candidate)
+            || (!isSilent && await promotions.AcceptsNoWritesAsync(input, candidate, cancellationToken));
         var result = isHarmless
             ? StepResult.NotDone(reason)
             : StepResult.Unknown($"{reason} The promotion of {candidate} may still complete, so no other is tried.");

@@ -173,9 +173,18 @@ public sealed class PromotionOutcomes(
             : await ResolveUnderLockAsync(input, candidate, cancellationToken);
     }
 
-    /// <summary>Whether a candidate's process is gone, so that it accepts no writes whatever became of its promotion.</summary>
-    public async Task<bool> IsDownAsync(InstanceKey candidate, CancellationToken cancellationToken)
+    /// <summary>Whether a candidate was not promoted, or its process is gone whatever became of its promotion.</summary>
+    public async Task<bool> AcceptsNoWritesAsync(
+        RecoveryStepInput input,
+        InstanceKey candidate,
+        CancellationToken cancellationToken
+    )
     {
+        if (await ResolveAsync(input, candidate, cancellationToken) == StepOutcome.NotDone)
+        {
+            return true;
+        }
+
         var answer = await engines.For(candidate).PingAsync(candidate, ProbeTimeouts.Patient, cancellationToken);
         return answer.Failure is { } failure && (failure.IsDown || failure.IsRefusedByServer());
     }

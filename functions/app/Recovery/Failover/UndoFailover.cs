@@ -28,6 +28,7 @@ public sealed class UndoFailover(
     RecoveryTimeline timeline,
     ReplicationRestarter restarter,
     PromotionOutcomes promotions,
+    SilentCandidates candidates,
     Reinstatement reinstatement,
     Ham4DbOptions options,
     TimeProvider time
@@ -114,7 +115,7 @@ public sealed class UndoFailover(
             && testimony.HasSuspended(old);
         var starved =
             isOldIntact || isOldSuspended
-                ? await promotions.FindStarvedAsync(input.Ticket, topology, isOldSuspended, cancellationToken)
+                ? await StarveAsync(input, topology, claim, promoted, isOldSuspended, cancellationToken)
                 : [];
         var isInDoubt = await IsPromotionInDoubtAsync(
             input,
@@ -195,6 +196,26 @@ public sealed class UndoFailover(
         };
     }
 
+    /// <returns>The candidates that have completed no commit, and never will.</returns>
+    private async Task<IReadOnlyList<InstanceKey>> StarveAsync(
+        RecoveryStepInput input,
+        ClusterTopology topology,
+        PrimaryClaim claim,
+        IReadOnlySet<InstanceKey> promoted,
+        bool isOldSuspended,
+        CancellationToken cancellationToken
+    )
+    {
+        var starved = await promotions.FindStarvedAsync(input.Ticket, topology, isOldSuspended, cancellationToken);
+        return
+            input.Plan?.Candidate is { } key
+            && promoted.Except(starved).Contains(key)
+            && topology.Members.GetValueOrDefault(key) is { IsLastCheckValid: false }
+            && await candidates.TryStarveAsync(input, claim, cancellationToken)
+            ? [.. starved, key]
+            : starved;
+    }
+
     private async Task<IReadOnlyList<string>> ReleaseAsync(RecoveryStepInput input, CancellationToken cancellationToken)
     {
         // Without its lease, a primary that the agent starts again would be suspended before it has started.
@@ -229,7 +250,10 @@ public sealed class UndoFailover(
             .Intersect(fetching)
             .Where(key => !mayHaveSuccessor && IsBelowSibling(input, topology, key))
             .ToList();
-        return await restarter.RestartAsync(input, replicas, cancellationToken, moved);
+
+        // These must never connect to the candidate again.
+        var cutOff = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.CutOff, cancellationToken);
+        return await restarter.RestartAsync(input, replicas.Union(cutOff), cancellationToken, [.. moved, .. cutOff]);
     }
 
     // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.

@@ -11,6 +11,7 @@ using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
+using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Recovery.Switchovers;
 
@@ -26,6 +27,7 @@ public sealed class SwitchPrimary(
     SwitchoverUndo undo,
     SwitchoverPromotion promotion,
     PromotionOutcomes promotions,
+    SilentCandidates silent,
     OldPrimaryFence oldPrimaries,
     AbsentReplicas absent,
     RejoinOldPrimary rejoin,
@@ -39,13 +41,29 @@ public sealed class SwitchPrimary(
 
     /// <summary>Runs the activity. A second run continues where the first one stopped, or undoes it.</summary>
     [Function(DurableNames.SwitchPrimary)]
-    public async Task<PromotionResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
+    public async Task<PromotionResult> RunAsync(
+        [ActivityTrigger] RecoveryStepInput input,
+        [DurableClient] DurableTaskClient client,
+        FunctionContext context
+    )
     {
         var cancellationToken = context.CancellationToken;
         await promotions.PresumeLostStepsAsync(input, cancellationToken);
         try
         {
+            if (input.Request.IsUndone)
+            {
+                throw new InstanceOperationException(
+                    "The switchover was interrupted before its candidate was promoted."
+                );
+            }
+
             await using var claim = primaryLock.Begin(input.Ticket, doubtful: [], cancellationToken);
+            if (await silent.TryCompleteAsync(input, claim, cancellationToken) is { } completed)
+            {
+                return completed;
+            }
+
             await using var candidate = await sessions.OpenAsync(
                 input.Ticket,
                 input.Plan!.Candidate!.Value,
@@ -67,7 +85,7 @@ public sealed class SwitchPrimary(
         {
             // If the candidate has died, commits wait for these replicas.
             var restarting = undo.RestartReceiversAsync(input);
-            var undone = await undo.RunAsync(input, exception.Message);
+            var undone = await undo.RunAsync(input, exception.Message, client);
             return undone with { Error = string.Join(' ', [undone.Error, .. await restarting]) };
         }
         finally
@@ -101,11 +119,6 @@ public sealed class SwitchPrimary(
             await promotion.AnnounceAsync(input, candidate, cancellationToken);
             await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);
             return PromotionResult.Promoted;
-        }
-
-        if (input.Request.IsUndone)
-        {
-            throw new InstanceOperationException("The switchover was interrupted before its candidate was promoted.");
         }
 
         await claim.TakenAsync();

@@ -9,6 +9,7 @@ using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
+using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Recovery.Switchovers;
 
@@ -23,6 +24,8 @@ public sealed class SwitchoverUndo(
     ReplicationRestarter restarter,
     ReplicaStart start,
     PromotionOutcomes promotions,
+    SilentCandidates silent,
+    Reinstatement reinstatement,
     WriteFence fence,
     RouterHolds routers,
     AgentUndo agentUndo,
@@ -102,7 +105,7 @@ public sealed class SwitchoverUndo(
     }
 
     /// <summary>Undoes everything that can be undone. The switchover must have closed its sessions.</summary>
-    public async Task<PromotionResult> RunAsync(RecoveryStepInput input, string cause)
+    public async Task<PromotionResult> RunAsync(RecoveryStepInput input, string cause, DurableTaskClient client)
     {
         var old = input.Plan!.OldPrimary;
         var steps = await store.Steps.ListAsync(input.Ticket.Uid, CancellationToken.None);
@@ -118,7 +121,7 @@ public sealed class SwitchoverUndo(
             : primaryLock.Begin(input.Ticket, doubtful: [], CancellationToken.None);
         try
         {
-            var doubt = claim is null ? null : await ReopenIfSafeAsync(input, claim);
+            var doubt = claim is null ? null : await ReopenIfSafeAsync(input, claim, client);
             if (doubt is not null)
             {
                 return PromotionResult.Of(StepResult.Unknown($"{cause} {doubt}"));
@@ -139,7 +142,7 @@ public sealed class SwitchoverUndo(
         // The old primary's commits may need the acknowledgments of any of them.
         var waking = WakeStandbysAsync(input, steps);
         var movingBack = MoveBackAsync(input, cause);
-        var (isStranded, problems) = await ResumeCandidateAsync(input);
+        var (isStranded, problems) = await IsStrandedAsync(input) ? (true, []) : await ResumeCandidateAsync(input);
         await waking;
         var undone = PromotionResult.Of(StepResult.NotDone(string.Join(' ', [await movingBack, .. problems])));
         return undone with { IsStranded = isStranded };
@@ -149,9 +152,15 @@ public sealed class SwitchoverUndo(
         exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException;
 
     /// <returns>Why the old primary stays read-only; null if it was reopened.</returns>
-    private async Task<string?> ReopenIfSafeAsync(RecoveryStepInput input, PrimaryClaim claim)
+    private async Task<string?> ReopenIfSafeAsync(RecoveryStepInput input, PrimaryClaim claim, DurableTaskClient client)
     {
         var (key, old) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
+        if (await TryReinstateAsync(input, claim, client))
+        {
+            await ReopenAsync(input, claim);
+            return null;
+        }
+
         var hasKeptRole = await promotions.HasKeptRoleAsync(input, CancellationToken.None);
         var promotion = hasKeptRole
             ? StepOutcome.NotDone
@@ -173,6 +182,27 @@ public sealed class SwitchoverUndo(
         await ReopenAsync(input, claim, mayStepDown: hasKeptRole);
         return null;
     }
+
+    // A silent candidate may return writable, so the old primary needs a term under which that one is fenced.
+    private async Task<bool> TryReinstateAsync(RecoveryStepInput input, PrimaryClaim claim, DurableTaskClient client)
+    {
+        if (await IsStrandedAsync(input))
+        {
+            await claim.TakenAsync();
+            return true;
+        }
+
+        var promoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, CancellationToken.None);
+        return promoted.Count > 0
+            && await silent.TryStarveAsync(input, claim, CancellationToken.None)
+            && await reinstatement.TryAsync(input.Ticket, [.. promoted], client, CancellationToken.None);
+    }
+
+    private async Task<bool> IsStrandedAsync(RecoveryStepInput input) =>
+        input.Request.IsUndone
+        && (await store.States.GetAsync(input.Ticket.ClusterId, CancellationToken.None)).Demoted.Any(demoted =>
+            demoted.IsStranded && demoted.RecoveryUid == input.Ticket.Uid
+        );
 
     private static string Describe(InstanceKey old) => $"The switchover failed: make {old} writable again.";
 
