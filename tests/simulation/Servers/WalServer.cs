@@ -12,6 +12,7 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
 
     private readonly Queue<TimeSpan> _receivedAt = [];
     private Core.Model.StandbyNames _waitedFor = Core.Model.StandbyNames.Parse("");
+    private int _reignAtRequest;
 
     public bool IsStandby { get; protected set; }
 
@@ -100,6 +101,7 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
         if (IsStandby && !IsPromoting)
         {
             IsPromoting = true;
+            _reignAtRequest = World.Servers.Max(server => server.Reign);
             Receiver.Disconnect();
             Process.After(World.Scheduler.Between(20, 300), TryFinishPromotion);
         }
@@ -211,6 +213,14 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
         IsStandby = false;
         OnPromoted();
         BeganWith = Log.Count;
+
+        // Grants count in the order in which they were made. Any commit under an overtaken one is a violation.
+        if (World.Servers.Exists(other => other != this && other.Reign > _reignAtRequest))
+        {
+            World.Tell($"{this} completes an overtaken promotion, and is WRITABLE");
+            return;
+        }
+
         BeginReign();
     }
 }
