@@ -29,6 +29,8 @@ public sealed class RebuildStep(
     private const string PrimaryChanged =
         "A recovery ran during the rebuild, so the copy may not fit the primary. Start the rebuild again.";
 
+    private static readonly TimeSpan BriefBuild = TimeSpan.FromSeconds(5);
+
     /// <summary>Returns the record to store, or null if the rebuild has ended or another orchestration has taken over.</summary>
     [Function(DurableNames.RebuildStep)]
     public async Task<RebuildRecord?> RunAsync([ActivityTrigger] RebuildId id, FunctionContext context)
@@ -253,14 +255,13 @@ public sealed class RebuildStep(
         CancellationToken cancellationToken
     )
     {
+        // A build that could not reach its source has cost nothing, and the network may need a while.
+        var took = TimeSpan.FromMilliseconds(operation.EndedAtUnixMs - operation.StartedAtUnixMs);
+        var attempts = took < BriefBuild ? OtherAttempts : CopyAttempts;
         var isRepeated =
             operation.Status == OperationStatus.OperationFailed
-            && rebuild
-                is {
-                    Request.Instance.Engine: DatabaseEngine.OpenGauss,
-                    CanceledBy: null,
-                    DonorFailures: < CopyAttempts - 1
-                }
+            && rebuild is { Request.Instance.Engine: DatabaseEngine.OpenGauss, CanceledBy: null }
+            && rebuild.DonorFailures + 1 < attempts
             && await agents.InspectAsync(rebuild.Request.Instance, cancellationToken) is { HalfBuilt: true };
         if (!isRepeated)
         {
