@@ -88,7 +88,7 @@ public sealed class UndoFailover(
         }
 
         // Held while it is looked at: the watch makes a demoted primary read-only under the same lock, and after this looks first whether it is still demoted.
-        var (held, whyNot) = await TryHoldAsync(input.Ticket, old, cancellationToken);
+        var (held, failure) = await TryHoldAsync(input.Ticket, old, cancellationToken);
         await using var _ = held;
 
         // Otherwise its agent may suspend it in the middle of this undo, which would then wait for every timeout.
@@ -98,10 +98,13 @@ public sealed class UndoFailover(
         }
 
         var pings = await BeginPingsAsync(input, cancellationToken);
+
+        // The next failover waits for this undo, so a lost host does not get a second timeout.
+        var isOldSilent = failure is InstanceUnreachableException { Failure.Kind: ProbeFailureKind.Timeout };
         var topology = await reader.ProbeAsync(
             input.Ticket.ClusterId,
             ProbeTimeouts.Patient,
-            dead: null,
+            dead: isOldSilent ? old : null,
             cancellationToken
         );
         List<string> problems = [];
@@ -172,7 +175,7 @@ public sealed class UndoFailover(
         {
             problems.AddRange(
                 fenced.Contains(old)
-                    ? await MakeWritableAsync(input, held, claim, whyNot, cancellationToken)
+                    ? await MakeWritableAsync(input, held, claim, failure?.Message ?? "", cancellationToken)
                     : [$"{old} is read-only, but this recovery did not cause that."]
             );
         }
@@ -354,7 +357,7 @@ public sealed class UndoFailover(
             .ToLookup(key => key, key => engines.For(key).PingAsync(key, ProbeTimeouts.Patient, cancellationToken));
     }
 
-    private async Task<(EpochSession? Held, string WhyNot)> TryHoldAsync(
+    private async Task<(EpochSession? Held, Exception? Failure)> TryHoldAsync(
         EpochTicket ticket,
         InstanceKey key,
         CancellationToken cancellationToken
@@ -362,12 +365,12 @@ public sealed class UndoFailover(
     {
         try
         {
-            return (await guard.OpenAsync(ticket, key, cancellationToken), "");
+            return (await guard.OpenAsync(ticket, key, cancellationToken), null);
         }
         catch (Exception exception)
             when (exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException)
         {
-            return (null, exception.Message);
+            return (null, exception);
         }
     }
 

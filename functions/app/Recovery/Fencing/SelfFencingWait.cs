@@ -161,7 +161,10 @@ public sealed class SelfFencingWait(
     public async Task<bool> AwaitResumeAsync(InstanceKey key, CancellationToken cancellationToken)
     {
         await agents.RefreshAsync(cancellationToken);
-        if (testimony.ReportOf(key) is not { LeaseWitnesses.Length: > 0 } report)
+        if (
+            testimony.ReportOf(key) is not { LeaseWitnesses.Length: > 0 } report
+            || !testimony.WasRunning(key, TimeSpan.Zero)
+        )
         {
             return false;
         }
