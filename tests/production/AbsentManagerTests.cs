@@ -51,6 +51,24 @@ public sealed class AbsentManagerTests(Supplies supplies)
             await lab.RunAsync("db1", "systemctl enable --now ham4db-agent");
             await ControlManagersAsync(lab, "start");
         });
+
+        await shop.SurviveAsync("restart of the primary without managers and its agent", async () =>
+        {
+            await ControlManagersAsync(lab, "stop");
+            Assert.Equal("f", await lab.QueryAsync("db1", "SELECT pg_is_in_recovery()"));
+            await lab.RunAsync("db1", "systemctl stop ham4db-agent && systemctl restart postgresql@15-main");
+            await lab.UntilAsync("db1", "pg_isready");
+            Assert.Equal("t", await lab.QueryAsync("db1", "SELECT pg_is_in_recovery()"));
+            await lab.RunAsync("db1", "systemctl start ham4db-agent");
+            await ControlManagersAsync(lab, "start");
+        });
+
+        await shop.SurviveAsync("restart of the primary beside its agent", async () =>
+        {
+            await lab.RunAsync("db1", "systemctl restart postgresql@15-main");
+            await lab.UntilAsync("db1", "pg_isready");
+            Assert.Equal("f", await lab.QueryAsync("db1", "SELECT pg_is_in_recovery()"));
+        });
     }
 
     private static Task<string[]> ControlManagersAsync(Lab lab, string command) =>

@@ -20,6 +20,11 @@ internal sealed class Site : IDisposable
         Application = new Application(world);
         ServerSet.Provision(world, setup);
         Agents = setup.HasAgents ? world.Servers.ConvertAll(server => new HostAgent(this, server)) : [];
+        foreach (var (server, agent) in world.Servers.Zip(Agents))
+        {
+            server.Launching += agent.RunBootUnit;
+        }
+
         Managers = [.. Enumerable.Range(1, setup.Managers).Select(number => new Manager(this, $"m{number}"))];
         Store = setup.Managers > 1 ? new StoreServer(world) : null;
         Router = setup.HasRouter ? new SimRouter(world) : null;

@@ -167,6 +167,17 @@ internal sealed class LeaseGuard(
 
     private async Task ObserveAsync(CancellationToken cancellationToken)
     {
+        // A new primary gets its witnesses at its next heartbeat, and a restart of the agent must not suspend it before.
+        if (
+            lease is { IsRequired: false, State.HasStandbySite: true }
+            && database.CanDemote
+            && Server is { Alive: true } promoted
+            && !database.StartsReadOnly(promoted.Pid)
+        )
+        {
+            lease.Change(state => state with { WriterPid = promoted.Pid });
+        }
+
         // The read-only process that replaces a retired one must not be taken for a writer: nothing would resume it.
         if (!lease.IsRequired || _isRetiring || Server is not { Alive: true, State: not "T" } server)
         {

@@ -11,7 +11,7 @@ namespace Ham4Db.Agent.Fencing;
 /// </summary>
 internal static class SiteReturn
 {
-    /// <summary>Applies the rule before the server and the agent start.</summary>
+    /// <summary>Applies the rule before the server starts, while no agent runs.</summary>
     public static void GuardAtBoot(IServiceProvider services)
     {
         var store = services.GetRequiredService<StateStore>();
@@ -27,8 +27,7 @@ internal static class SiteReturn
     /// <returns>The lease from now on.</returns>
     public static StoredLease Guard(StoredLease lease, DatabaseProcess server, IDatabase database)
     {
-        // The agent records the writer only while it has witnesses, which a new primary gets at its next heartbeat.
-        var hasOutlivedAgent = server.Alive && (server.Pid == lease.WriterPid || lease.Witnesses.Count == 0);
+        var hasOutlivedAgent = server.Alive && server.Pid == lease.WriterPid;
         if (!lease.HasStandbySite || hasOutlivedAgent)
         {
             return lease;

@@ -206,7 +206,6 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
 
             [Service]
             Type=oneshot
-            RemainAfterExit=yes
             TimeoutStartSec=30
             User={user}
             Group={group}
@@ -214,10 +213,12 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             EnvironmentFile=-/etc/ham4db/agent.env
             StateDirectory=ham4db-agent
             StateDirectoryMode=0700
+            # A running agent guards the server itself.
+            ExecCondition=+/bin/sh -c '! systemctl --quiet is-active ham4db-agent.service'
             ExecStart={Program} --at-boot --config {AgentOptionsReader.DefaultFile}
 
             [Install]
-            WantedBy=multi-user.target
+            WantedBy=multi-user.target {server.Unit}
 
             """;
 

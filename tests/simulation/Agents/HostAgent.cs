@@ -47,9 +47,14 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
             answer(new(200, Encoding.UTF8.GetBytes(await report.ReadAsync(CancellationToken.None))));
     }
 
-    /// <summary>The unit that systemd runs before the database when the host starts.</summary>
+    /// <summary>The unit that systemd runs before the database when the host or the server starts.</summary>
     public void RunBootUnit()
     {
+        if (Process is not null)
+        {
+            return;
+        }
+
         var options = Configure();
         var store = new FillableStore(options.StateFolder, Host);
         var process = new SimProcess(World.Scheduler, Host, "boot unit");

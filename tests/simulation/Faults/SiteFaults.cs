@@ -78,12 +78,15 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
             );
     }
 
-    // The agents keep running, and the servers are started again before the link is back.
+    // The servers are started again before the link is back, and before any agent that was stopped with them.
     private async Task StopBehindPartitionAsync(Blow blow, List<Host> hosts, Func<Task> promoteAsync)
     {
         var cut = new Cut(hosts, [.. World.Hosts.Except(hosts)]);
         var stopped = World.Servers.FindAll(server => hosts.Contains(server.Host));
         World.Network.Cuts.Add(cut);
+        var agents = site.Agents.FindAll(agent => blow.Fault.Variant % 8 == 7 && hosts.Contains(agent.Host));
+        agents.ForEach(agent => agent.StartBlockers++);
+        agents.ForEach(agent => agent.Stop());
         stopped.ForEach(server => server.StartBlockers++);
         await blow.DuringAsync(
             "the active site is cut off, and an operator stops its servers",
@@ -97,6 +100,8 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
             server.Start();
             await World.Scheduler.DelayAsync(TimeBetweenStarts);
         }
+        agents.ForEach(agent => agent.StartBlockers--);
+        site.StartDaemons();
         await World.Scheduler.DelayAsync(TimeBetweenStarts);
         World.Network.Cuts.Remove(cut);
     }

@@ -29,6 +29,9 @@ internal abstract class Server : IListener
     /// <summary>An orderly shutdown has begun, and the server tells its clients so.</summary>
     public event Action? ShuttingDown;
 
+    /// <summary>The service manager is about to start the server.</summary>
+    public event Action? Launching;
+
     /// <summary>The clients were ended, and their commits get no response.</summary>
     public event Action? ClientsDisconnected;
 
@@ -124,6 +127,7 @@ internal abstract class Server : IListener
             return;
         }
 
+        Launching?.Invoke();
         Boot();
         Phase = ServerPhase.Starting;
         OnStarting();
