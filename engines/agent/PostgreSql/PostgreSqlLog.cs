@@ -12,6 +12,8 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
     // More than anybody goes through; then it is not told as a whole.
     private const int MostRecords = 5_000_000;
 
+    private string Folder => Path.Combine(programs.DataFolder, "pg_wal");
+
     /// <exception cref="ActionFailedException">It runs, or its log cannot be read.</exception>
     public async Task<LogPart> ReadAsync(uint timeline, ulong from, CancellationToken cancellationToken)
     {
@@ -23,12 +25,55 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
                 "The instance is running and could write more WAL. Stop it before reading its WAL."
             );
         }
+        var part = await DumpAsync(timeline, from, cancellationToken);
+        part.FoundDown = fence is { StoppedPrimary: false };
+
+        // A primary that fails right after its promotion is on a timeline that no manager has seen.
+        foreach (var (later, start) in FindTimelinesAfter(timeline))
+        {
+            var rest = await DumpAsync(later, start, cancellationToken);
+            part.FirstCommit = part.Commits == 0 ? rest.FirstCommit : part.FirstCommit;
+            part.Commits += rest.Commits;
+            part.CommitsSinceStart += rest.Commits;
+
+            // A timeline that begins at the successor's fork may be the successor's, or have the same number.
+            part.Whole &= rest.Whole && start != from;
+        }
+
+        return part;
+    }
+
+    private IEnumerable<(uint Timeline, ulong Start)> FindTimelinesAfter(uint timeline)
+    {
+        foreach (var history in Directory.EnumerateFiles(Folder, "*.history").Order(StringComparer.Ordinal))
+        {
+            var name = Path.GetFileNameWithoutExtension(history);
+            if (
+                uint.TryParse(name, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var later)
+                && later > timeline
+                && Directory.EnumerateFiles(Folder, name + "*").Any(file => !Path.HasExtension(file))
+            )
+            {
+                var fork = File.ReadLines(history)
+                    .Select(line => line.Split('\t'))
+                    .LastOrDefault(fields => fields.Length > 1);
+                yield return (
+                    later,
+                    WalPosition.Parse(fork?[1] ?? "")
+                        ?? throw new ActionFailedException($"{history} names no position.")
+                );
+            }
+        }
+    }
+
+    private async Task<LogPart> DumpAsync(uint timeline, ulong from, CancellationToken cancellationToken)
+    {
         var dump = new WalDump(from);
         var result = await programs.ReadAsync(
             "pg_waldump",
             [
                 "-p",
-                Path.Combine(programs.DataFolder, "pg_wal"),
+                Folder,
                 "-t",
                 timeline.ToString(CultureInfo.InvariantCulture),
                 "-s",
@@ -41,7 +86,6 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
             cancellationToken
         );
         var part = dump.Take();
-        part.FoundDown = fence is { StoppedPrimary: false };
         // A removed segment is an answer: no retry would find it, so an operator has to decide.
         var isRemoved = result.Error.Contains("could not find file", StringComparison.Ordinal);
         return part.Records == 0 && !part.Whole && !isRemoved

@@ -143,6 +143,33 @@ public sealed class DemotionTests
         }
     }
 
+    [Fact]
+    public async Task Commits_on_a_timeline_that_no_manager_has_seen_are_counted()
+    {
+        await using var topology = await PostgreSqlTopology.StartAsync(
+            new() { Layout = new([-1, 0]), ExtraSettings = ["autovacuum = off"] },
+            Token
+        );
+        var (first, second) = (topology.Nodes[0], topology.Nodes[1]);
+        await using var agent = await RunningAgent.StartAsync(NodeAgents.OptionsFor(topology, second));
+        var fork = await first.QueryAsync<string>("SELECT pg_current_wal_insert_lsn()::text", Token);
+        await first.ExecuteAsync("INSERT INTO writes VALUES (1, 'before')", Token);
+        await RunningAgent.EventuallyAsync("the standby follows", async () =>
+            await second.QueryAsync<long>("SELECT count(*) FROM writes", Token) == 1
+        );
+        await second.ExecuteAsync("SELECT pg_promote()", Token);
+        await second.ExecuteAsync("INSERT INTO writes VALUES (2, 'after')", Token);
+        await second.ExecuteAsync("INSERT INTO writes VALUES (3, 'after')", Token);
+        second.Kill();
+
+        var part = await agent.Client.ReadLogAsync(
+            new() { Timeline = 1, From = WalPosition.Parse(fork)!.Value },
+            cancellationToken: Token
+        );
+
+        Assert.Equal((3UL, true), (part.Commits, part.Whole));
+    }
+
     private static ActRequest Request(Action action) =>
         new()
         {
