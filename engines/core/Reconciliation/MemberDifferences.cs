@@ -167,7 +167,12 @@ internal static partial class MemberDifferences
     public static bool IsLeftBehind(ClusterMember member, ClusterTopology topology)
     {
         var channel = member.Snapshot.Replication!;
-        if (member.InMaintenance || channel.IsDetached || topology.IsDescendantOf(member.Key, topology.Primary!.Key))
+
+        // A source that has diverged receives nothing, whichever server it names.
+        var leadsToPrimary =
+            topology.IsDescendantOf(member.Key, topology.Primary!.Key)
+            && topology.SourceOf(member.Key) is not { IsDiverged: true, Snapshot.Replication.IsConnected: false };
+        if (member.InMaintenance || channel.IsDetached || leadsToPrimary)
         {
             return false;
         }
