@@ -94,7 +94,7 @@ public sealed class RecoveryTrigger(
             state.LastRecovery is not { IsAbandoned: true, IsForced: false, Kind: RecoveryKind.DeadPrimary } left
             || topology.Members.GetValueOrDefault(left.Failed)
                 is not { IsLastCheckValid: false, HoldsProtectedTerm: true } primary
-            || primary.Snapshot.SeenAt > left.StartedAt
+            || (!primary.IsUnseen && primary.Snapshot.SeenAt > left.StartedAt)
         )
         {
             return topology;
