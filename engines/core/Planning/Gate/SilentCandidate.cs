@@ -16,10 +16,17 @@ public sealed record SilentCandidate(ClusterTopology Topology, RecoveryPlan Plan
     public bool IsOldSuspended { get; init; }
 
     /// <summary>The replicas that could acknowledge its commits, whichever source they have now.</summary>
-    public IEnumerable<ClusterMember> Acknowledgers =>
+    private IEnumerable<ClusterMember> Acknowledgers =>
         Topology
             .SiteOf(Candidate)
+            .Where(member => member.MayAcknowledge(Candidate))
             .Where(member => member.Key != Plan.Candidate && member.Key != Plan.OldPrimary && !member.HasDeparted);
+
+    /// <summary>The acknowledgers, and the other followers, which would diverge with a candidate that returns.</summary>
+    public IEnumerable<ClusterMember> ToCutOff =>
+        Acknowledgers.UnionBy(Topology.ReplicasOf(Candidate.Key).Where(replica => replica.IsLastCheckValid), replica =>
+            replica.Key
+        );
 
     /// <summary>The old primary is down, as a PostgreSQL switchover leaves it.</summary>
     public bool IsOldShutDown => Old.RefusesConnections && Plan.Switchover is { ShutsDown: true };
@@ -59,13 +66,16 @@ public sealed record SilentCandidate(ClusterTopology Topology, RecoveryPlan Plan
     public bool HasCommittedNothing() =>
         (Old.IsLastCheckValid ? !Old.Snapshot.IsReplica : IsOldSuspended || IsOldShutDown)
         && !Topology.FindAbsentMembers().Any()
-        && Acknowledgers.All(replica => replica.IsLastCheckValid && HasAcknowledgedNothing(replica));
+        && ToCutOff.All(replica => replica.IsLastCheckValid && HasAcknowledgedNothing(replica));
 
     /// <summary>Whether a replica provably has nothing, and has never had anything, that the old primary lacks.</summary>
     public bool HasAcknowledgedNothing(ClusterMember replica)
     {
         // A restart can discard a relay log, and a restore any log.
-        if (HasItsLog(replica.Snapshot) != false || !(replica.FindStart() < BeganAt))
+        if (
+            HasItsLog(replica.Snapshot) != false
+            || (replica.MayAcknowledge(Candidate) && replica.FindStart() >= BeganAt)
+        )
         {
             return false;
         }

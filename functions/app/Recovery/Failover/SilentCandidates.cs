@@ -67,7 +67,7 @@ public sealed class SilentCandidates(
             await claim.TakenAsync();
             await EnsureOldPrimaryStayedAsync(input, silent, cancellationToken);
             await Task.WhenAll(
-                silent.Acknowledgers.Select(replica => CutOffAsync(input.Ticket, silent, replica, cancellationToken))
+                silent.ToCutOff.Select(replica => CutOffAsync(input.Ticket, silent, replica, cancellationToken))
             );
             return true;
         }

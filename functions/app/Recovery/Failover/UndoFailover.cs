@@ -330,7 +330,18 @@ public sealed class UndoFailover(
         var outcomes = await Task.WhenAll(
             promoted.Select(key => promotions.ResolveAsync(input, key, cancellationToken))
         );
-        return outcomes.Any(outcome => outcome != StepOutcome.NotDone);
+        if (outcomes.Any(outcome => outcome != StepOutcome.NotDone))
+        {
+            return true;
+        }
+
+        // A candidate that has returned since the probe may have lost its source, which this undo would not record.
+        var returned = await Task.WhenAll(
+            promoted
+                .Where(key => topology.Members.GetValueOrDefault(key) is { IsLastCheckValid: false })
+                .Select(key => engines.For(key).ProbeAsync(key, FailoverTimeouts.Probe, cancellationToken))
+        );
+        return returned.Any(outcome => outcome.Snapshot is { IsReplica: false });
     }
 
     private static async Task<bool> HasOtherWriterAsync(
