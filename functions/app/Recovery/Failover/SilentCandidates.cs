@@ -2,6 +2,7 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
@@ -42,7 +43,16 @@ public sealed class SilentCandidates(
 
         // No replica is repointed, because that discards a relay log, which may now hold the only copy of a commit.
         var problem = $"{input.Plan!.Candidate} was promoted, and has failed since.";
-        return PromotionResult.Promoted with { Repointed = new RepointResult([], [problem]), FinalGtidSet = held };
+        return PromotionResult.Promoted with
+        {
+            Repointed = new RepointResult([], [problem]),
+            FinalGtidSet = held,
+            Rejoined = new RejoinReport(
+                input.Plan.OldPrimary,
+                $"{input.Plan.OldPrimary} rejoins once the cluster has a working primary.",
+                ErrantGtidSet: null
+            ),
+        };
     }
 
     /// <summary>Takes every acknowledger from the candidate.</summary>

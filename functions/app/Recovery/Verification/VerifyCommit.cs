@@ -39,6 +39,16 @@ public sealed class VerifyCommit(
             return new VerificationResult([]);
         }
 
+        // A promotion can be completed without its candidate, whose failover then waits for this step.
+        if (
+            input.Request.IsResumed
+            && await engines.For(primary).PingAsync(primary, FailoverTimeouts.Probe, cancellationToken)
+                is { IsAlive: false, Failure: { } failure }
+        )
+        {
+            return new VerificationResult([$"No commit on {primary} could be verified: {failure.Message}."]);
+        }
+
         var startedAt = time.GetUtcNow();
         var desired = (await store.States.GetAsync(plan.ClusterId, cancellationToken)).Desired.Durability;
         var connecting = access.CheckPrivilegesAsync(primary, cancellationToken);
