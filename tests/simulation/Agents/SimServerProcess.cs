@@ -61,6 +61,7 @@ internal sealed class SimServerProcess(DatabaseOptions options, Server server) :
         {
             server.World.TellChange(server.Host, server, "resumes the server");
             server.ResumedUnder = server.World.Servers.Max(other => other.Reign);
+            server.ResumedAt = server.World.Now;
             process.Continue(StopCauses.Signal);
         }
     }

@@ -237,6 +237,8 @@ internal abstract class Server : IListener
     /// <summary>The newest reign of any server when its agent last resumed it.</summary>
     public int ResumedUnder { get; set; }
 
+    public TimeSpan ResumedAt { get; set; }
+
     /// <summary>
     /// The undo of a promotion grants a suspended primary its writes by resuming it. That counts from its next commit,
     /// and only if the promoted server has acknowledged none.

@@ -13,6 +13,7 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
     private readonly Queue<TimeSpan> _receivedAt = [];
     private Core.Model.StandbyNames _waitedFor = Core.Model.StandbyNames.Parse("");
     private int _reignAtRequest;
+    private TimeSpan _requestedAt;
 
     public bool IsStandby { get; protected set; }
 
@@ -101,6 +102,7 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
         if (IsStandby && !IsPromoting)
         {
             IsPromoting = true;
+            _requestedAt = Now;
             _reignAtRequest = World.Servers.Max(server => server.Reign);
             Receiver.Disconnect();
             Process.After(World.Scheduler.Between(20, 300), TryFinishPromotion);
@@ -215,12 +217,15 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
         BeganWith = Log.Count;
 
         // Grants count in the order in which they were made. Any commit under an overtaken one is a violation.
-        if (World.Servers.Exists(other => other != this && other.Reign > _reignAtRequest))
+        if (World.Servers.Exists(other => other != this && HasOvertaken(other)))
         {
             World.Tell($"{this} completes an overtaken promotion, and is WRITABLE");
             return;
         }
 
         BeginReign();
+
+        bool HasOvertaken(Server other) =>
+            other.Reign > _reignAtRequest || (other.ResumedAt > _requestedAt && other.Senders.Links.Count > 0);
     }
 }
