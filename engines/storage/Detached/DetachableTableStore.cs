@@ -29,6 +29,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     private volatile StoreNotice? _detached;
     private long _answeredAt;
     private long _generation;
+    private long _position;
     private int _absences;
 
     /// <summary>Opens the shared store, or begins with the copy where that cannot be reached and there is one.</summary>
@@ -139,8 +140,25 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     }
 
     /// <inheritdoc/>
-    public async ValueTask<long> GetPositionAsync(CancellationToken ct) =>
-        await ReadFeedAsync(async store => await Generation.GetPositionAsync((IChangeFeed)store, ct));
+    public async ValueTask<long> GetPositionAsync(CancellationToken ct)
+    {
+        while (true)
+        {
+            var generation = Generation;
+            var earlier = Interlocked.Read(ref _position);
+            var position = await ReadFeedAsync(async store =>
+                await Generation.GetPositionAsync((IChangeFeed)store, ct)
+            );
+            if (position >= earlier)
+            {
+                Interlocked.CompareExchange(ref _position, position, earlier);
+                return position;
+            }
+
+            // The store was restored, or has failed over with a loss. Its readers would keep rows that it no longer has.
+            Interlocked.CompareExchange(ref _generation, generation.Number + 1, generation.Number);
+        }
+    }
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<RowChange>?> ReadAsync(long after, int limit, CancellationToken ct) =>
