@@ -19,6 +19,7 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
     private readonly Dictionary<string, long> _confirmations = [];
     private readonly Dictionary<string, long> _relayed = [];
     private readonly Dictionary<string, string?> _processes = [];
+    private readonly Dictionary<string, (string Digest, long Since)> _sources = [];
     private long _revokedAt = long.MinValue;
 
     public StoredLease State { get; private set; } =
@@ -187,8 +188,19 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
             var witness = new Witness(name, agent, source.Digest);
             var others = State.Witnesses.Where(other => other.Name != name).ToList();
 
-            // Another source may be a new name of this server or its successor. Only all managers together can tell.
-            var mayJoin = others.Count == State.Witnesses.Count || IsUnanimous;
+            if (!_sources.TryGetValue(name, out var last) || last.Digest != source.Digest)
+            {
+                _sources[name] = (source.Digest, time.GetTimestamp());
+            }
+
+            // Another source may be a new name of this server or its successor. Only all managers together can tell, and
+            // only in answers from after the change, because a whole failover fits between two heartbeats.
+            var mayJoin =
+                others.Count == State.Witnesses.Count
+                || (
+                    IsUnanimous
+                    && _answers.All(answer => IsRemoved(answer.Key) || answer.Value.AskedAt >= _sources[name].Since)
+                );
             var isCounted = Listings(name).Any(replica => replica.Counts);
             if (source.IsConnected && mayJoin && isCounted && !State.Witnesses.Contains(witness))
             {
