@@ -128,6 +128,12 @@ public sealed class Rejoins(
                 return false;
             }
         }
+        // Another restart would hide that it has skipped transactions, so only its rebuild ends this.
+        if (demoted is { AwaitsDecision: true, WasProtected: true, Key.Engine: DatabaseEngine.MySql })
+        {
+            return false;
+        }
+
         // It is left as it is until an operator has decided.
         if (
             demoted.AwaitsDecision
