@@ -34,6 +34,9 @@ public sealed record HealthFacts(ClusterTopology Topology, IReadOnlyList<Finding
     /// <summary>Why the failover of a failed primary was last refused; null if it was not.</summary>
     public string? Refusal { get; init; }
 
+    /// <summary>The plan of a change of the primary that ended in doubt; null for none.</summary>
+    public RecoveryPlan? InDoubt { get; init; }
+
     /// <summary>How long a silent primary keeps its role; null if that is unknown.</summary>
     public TimeSpan? Tolerance { get; init; }
 

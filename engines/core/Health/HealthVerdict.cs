@@ -23,6 +23,7 @@ public static class HealthVerdict
     {
         List<HealthReason> failover = [.. OfFailover(facts)];
         var reasons = OfMonitoring(facts)
+            .Concat(OfDoubt(facts))
             .Concat(OfPrimary(facts))
             .Concat(OfFindings(facts))
             .Concat(MemberHealth.Of(facts))
@@ -73,6 +74,31 @@ public static class HealthVerdict
                 $"ham4db recoveries {facts.Topology.ClusterId}"
             );
         }
+    }
+
+    // It comes first, because the remedies for its symptoms could give the cluster a second writer.
+    private static IEnumerable<HealthReason> OfDoubt(HealthFacts facts)
+    {
+        if (
+            facts is not { IsRecovering: false, InDoubt: { } plan }
+            || facts.Topology.Primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }
+        )
+        {
+            yield break;
+        }
+
+        var silent = facts
+            .Topology.Members.Values.Where(member => !member.IsLastCheckValid)
+            .Select(member => member.Key)
+            .ToList();
+        var wait =
+            silent.Count > 0 ? $" Ham4Db is waiting for members that do not respond: {string.Join(", ", silent)}." : "";
+        yield return new(
+            HealthCode.FailoverHeld,
+            HealthState.Down,
+            $"{plan.Candidate} may have been promoted, so {plan.OldPrimary} accepts no writes.{wait}",
+            $"ham4db recoveries {facts.Topology.ClusterId}"
+        );
     }
 
     private static IEnumerable<HealthReason> OfPrimary(HealthFacts facts)

@@ -39,6 +39,7 @@ internal static class StoredHealth
                 Blockers = view.Record.Outlook?.Blockers ?? [],
                 Hold = HoldOf(view, global),
                 Refusal = FindRefusal(view),
+                InDoubt = view.State.FindUnsettled()?.Recovery.Plan,
                 Tolerance = view.Topology.Primary is { IsLastCheckValid: false }
                     ? Policies.ForGate(view.Options, view.Topology, isWithoutStore: false).Tolerance
                     : null,

@@ -276,6 +276,24 @@ public sealed class HealthVerdictTests
     }
 
     [Fact]
+    public void A_promotion_in_doubt_is_the_first_reason_and_names_the_silent_members()
+    {
+        var fleet = TestFleet.Oracle(2).Snapshot([1], s => s with { IsReadOnly = true }).Invalid(2, 3);
+        var plan = new RecoveryPlan
+        {
+            Kind = RecoveryKind.PlannedTakeover,
+            ClusterId = "c1",
+            OldPrimary = TestFleet.Key(1),
+            Candidate = TestFleet.Key(2),
+        };
+
+        var first = HealthVerdict.Judge(Facts(fleet) with { InDoubt = plan }).Reasons[0];
+
+        Assert.StartsWith($"{TestFleet.Key(2)} may have been promoted", first.Description, StringComparison.Ordinal);
+        Assert.EndsWith($"{TestFleet.Key(2)}, {TestFleet.Key(3)}.", first.Description, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_held_failover_is_explained()
     {
         var health = HealthVerdict.Judge(
