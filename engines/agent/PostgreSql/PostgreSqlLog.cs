@@ -36,8 +36,10 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
             part.Commits += rest.Commits;
             part.CommitsSinceStart += rest.Commits;
 
-            // A timeline that begins at the successor's fork may be the successor's, or have the same number.
-            part.Whole &= rest.Whole && start != from;
+            // A fenced server can have replayed the successor's timeline from an archive, under the same number.
+            var isOwn =
+                start != from || (rest.Commits > 0 && ControlFile.Read(programs.DataFolder) is { IsStandby: false });
+            part.Whole &= rest.Whole && isOwn;
         }
 
         return part;

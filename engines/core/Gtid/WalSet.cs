@@ -31,6 +31,10 @@ public sealed class WalSet : GtidSet
     /// <summary>Where the newest timeline ends, as a byte position; 0 for the empty set.</summary>
     public ulong End => IsEmpty ? 0 : (ulong)_timelines[Timeline].Last;
 
+    /// <summary>Where the oldest timeline begins; null for the empty set.</summary>
+    public (uint Timeline, ulong Position)? Start =>
+        IsEmpty ? null : (_timelines.Keys.First(), (ulong)_timelines.Values.First().First - 1);
+
     /// <summary>Up to where the set has a timeline, as a byte position; null where it has nothing of it.</summary>
     public ulong? EndOf(uint timeline) => _timelines.TryGetValue(timeline, out var bytes) ? (ulong)bytes.Last : null;
 

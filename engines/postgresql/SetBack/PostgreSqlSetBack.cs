@@ -45,7 +45,7 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
         if (theirs.Timeline <= own.Timeline || theirs.EndOf(own.Timeline) is not { } fork)
         {
             return new OwnTransactions(
-                null,
+                await CountOnOtherTimelineAsync(old.Key, own, theirs, order, cancellationToken),
                 AreBeforeRestart: false,
                 $"it is on timeline {own.Timeline}, which is not in the history of {successor.Key}"
             );
@@ -175,6 +175,28 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
         var request = base.BuildFrom(source);
         (request.SourceHost, request.SourcePort) = (source.Host, source.Port);
         return request;
+    }
+
+    // A site that is cut off can fail over by itself. No count allows a rewind there, so none is reported as 0.
+    private async Task<long?> CountOnOtherTimelineAsync(
+        InstanceKey key,
+        WalSet own,
+        WalSet theirs,
+        SetBackOrder order,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            order.StartedBehind
+            || !own.DivergesFrom(theirs)
+            || own.Subtract(theirs) is not WalSet { Start: var (timeline, fork) }
+        )
+        {
+            return null;
+        }
+
+        var part = await Client.ReadLogAsync(AgentOf(key), timeline, fork, ReadTime, cancellationToken);
+        return part is { Whole: true, Commits: > 0 } ? (long)part.Commits : null;
     }
 
     private static string Clean(string text)
