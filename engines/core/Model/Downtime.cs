@@ -10,4 +10,7 @@ public sealed record Downtime(string Owner, string Reason, DateTimeOffset Begins
 {
     /// <summary>Reason that recoveries give to the instances that they leave behind.</summary>
     public const string LostInRecovery = "lost-in-recovery";
+
+    /// <summary>Reason that a rolling restart gives to the instance that it is restarting.</summary>
+    public const string RollingRestart = "rolling restart";
 }

@@ -18,13 +18,23 @@ public static class SiteOutage
         return topology
             .Members.Values.Where(topology.IsAtStandbySite)
             .GroupBy(member => member.FindSite())
-            // A downtime says that an operator knows why the site is silent.
-            .Where(site => site.All(member => member is { IsLastCheckValid: false, IsDemoted: false, Downtime: null }))
+            .Where(site =>
+                site.All(member => !member.IsLastCheckValid) && !WasReplaced(site) && !site.Any(IsConfirmedDown)
+            )
             .Select(site => site.MaxBy(member => member.Snapshot.SeenAt)!)
             .FirstOrDefault(last => HasRestartedSince(last.Snapshot.SeenAt));
+
+        // A downtime from before the restart says nothing about what happened during the outage.
+        bool IsConfirmedDown(ClusterMember silent) =>
+            silent.Downtime is { Reason: not (Downtime.LostInRecovery or Downtime.RollingRestart) } downtime
+            && running.Exists(member => member.FindStart() < downtime.BeginsAt);
 
         // A term whose process is newer was granted during that silence, as in a rolling restart.
         bool HasRestartedSince(DateTimeOffset heardAt) =>
             writerStartedAt < heardAt && running.TrueForAll(member => member.FindStart() > heardAt);
     }
+
+    // A site that has been heard since its demotion may have been promoted again, even without its former primary.
+    private static bool WasReplaced(IEnumerable<ClusterMember> site) =>
+        site.Any(member => member.IsDemoted) && site.All(member => member.IsDemoted || member.PredatesTerm);
 }

@@ -7,6 +7,9 @@ namespace Ham4Db.Core.Sites;
 /// <summary>Chooses the member of a standby site that follows the primary, and that the others there follow. Pure.</summary>
 public static class StandbyLeader
 {
+    // A restart takes less. During a longer absence, the site would fall ever further behind.
+    private static readonly TimeSpan ExcusedAbsence = TimeSpan.FromSeconds(20);
+
     /// <summary>The leader of a member's site; null if no server there can be one.</summary>
     public static ClusterMember? Of(ClusterTopology topology, ClusterMember member) =>
         topology
@@ -27,14 +30,16 @@ public static class StandbyLeader
             .ThenBy(server => server.Key)
             .FirstOrDefault();
 
-    /// <summary>Whether neither the manager nor a replica reaches a server, and no operator expects that.</summary>
+    /// <summary>Whether neither the manager nor a replica reaches a server, except briefly during a downtime.</summary>
     public static bool IsLost(ClusterTopology topology, ClusterMember server)
     {
         var replicas = topology.ReplicasOf(server.Key);
         var isHeard =
             server.IsLastCheckValid
             || replicas.Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true });
-        return !isHeard && !(MemberHealth.IsExcused(server) && replicas.Count > 0);
+        var isExpectedBack =
+            MemberHealth.IsExcused(server) && server.LastChecked - server.Snapshot.SeenAt < ExcusedAbsence;
+        return !isHeard && !(isExpectedBack && replicas.Count > 0);
     }
 
     private static bool MayBePromoted(ClusterMember server) =>

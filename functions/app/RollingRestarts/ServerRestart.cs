@@ -27,8 +27,6 @@ internal sealed class ServerRestart(
     TimeProvider time
 )
 {
-    private const string DowntimeReason = "rolling restart";
-
     // Routers are updated each second, and stop sending reads to a replica in downtime.
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(2);
 
@@ -109,7 +107,7 @@ internal sealed class ServerRestart(
     {
         var entry = await reader.FindInstanceAsync(run.Step.Instance, run.Cancellation);
         var instance = entry is null ? null : await lookup.ReadInstanceAsync(run.Step.Instance, run.Cancellation);
-        if (instance is { Member.Downtime.Reason: DowntimeReason })
+        if (instance is { Member.Downtime.Reason: Downtime.RollingRestart })
         {
             await decisions.EndDowntimeAsync(instance, isConditional: false, run.Caller, run.Cancellation);
         }
@@ -118,7 +116,7 @@ internal sealed class ServerRestart(
     private async Task<KnownInstance> BeginDowntimeAsync(RestartRun run)
     {
         var instance = await lookup.ReadInstanceAsync(run.Step.Instance, run.Cancellation);
-        if (instance.Member.Downtime is { Reason: not (DowntimeReason or Downtime.LostInRecovery) })
+        if (instance.Member.Downtime is { Reason: not (Downtime.RollingRestart or Downtime.LostInRecovery) })
         {
             // An operator's downtime has the same effect, and must outlast the restart.
             return instance;
@@ -127,7 +125,7 @@ internal sealed class ServerRestart(
         await decisions.BeginDowntimeAsync(
             instance,
             run.Caller.Actor,
-            DowntimeReason,
+            Downtime.RollingRestart,
             3 * run.Timeout,
             isConditional: false,
             run.Caller,

@@ -266,6 +266,61 @@ public sealed class PlacementTests
         Assert.Equal(isSuspected, silent is not null);
     }
 
+    [Theory]
+    [InlineData("site is down", 5, false)]
+    [InlineData("backup", 200, true)]
+    [InlineData(Downtime.RollingRestart, 5, true)]
+    [InlineData(Downtime.LostInRecovery, 5, true)]
+    public void Only_an_operator_who_acts_after_the_restart_confirms_that_a_silent_site_is_down(
+        string reason,
+        int age,
+        bool isSuspected
+    )
+    {
+        var downtime = new Downtime("dba", reason, TestFleet.Now.AddSeconds(-age), TestFleet.Now.AddHours(1));
+        var fleet = RestartBesideSilentSite().Member([4], member => member with { Downtime = downtime });
+
+        var silent = SiteOutage.FindPossibleSuccessor(fleet.Topology, TestFleet.Now.AddHours(-1));
+
+        Assert.Equal(isSuspected, silent is not null);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_replaced_site_may_have_been_promoted_again_once_any_of_its_servers_has_returned(bool hasReturned)
+    {
+        var fleet = RestartBesideSilentSite();
+        fleet.Member([4], member => member with { IsDemoted = true });
+        fleet.Member([5], member => member with { PredatesTerm = !hasReturned });
+
+        var silent = SiteOutage.FindPossibleSuccessor(fleet.Topology, TestFleet.Now.AddHours(-1));
+
+        Assert.Equal(hasReturned, silent is not null);
+    }
+
+    [Theory]
+    [InlineData(5, false)]
+    [InlineData(30, true)]
+    public void A_standby_leader_in_downtime_keeps_its_role_only_through_a_short_absence(int seconds, bool isLost)
+    {
+        var downtime = new Downtime("dba", "patch", TestFleet.Now.AddHours(-1), TestFleet.Now.AddHours(1));
+        var fleet = PlacedFleet.Of("abcDE");
+        fleet.Snapshot([5], s => s with { Replication = s.Replication! with { Source = TestFleet.Key(4) } }).Dead(4);
+        fleet.Snapshot([4], s => s with { SeenAt = TestFleet.Now.AddSeconds(-seconds) });
+        fleet.Member([4], member => member with { Downtime = downtime, LastChecked = TestFleet.Now });
+        var topology = fleet.Topology;
+
+        Assert.Equal(isLost, StandbyLeader.IsLost(topology, topology.Members[TestFleet.Key(4)]));
+    }
+
+    private static TestFleet RestartBesideSilentSite()
+    {
+        var fleet = PlacedFleet.Of("abcDE").Invalid(4).Invalid(5);
+        fleet.Snapshot([4, 5], s => s with { SeenAt = TestFleet.Now.AddSeconds(-100) });
+        return fleet.Snapshot([1, 2, 3], s => s with { UptimeSeconds = 10 });
+    }
+
     private static RecoveryPlan PlanFailover(TestFleet fleet) =>
         RecoveryPlanner.PlanDeadPrimary(fleet.Dead(1).Topology, TestFleet.Key(1), new RecoveryPolicy());
 

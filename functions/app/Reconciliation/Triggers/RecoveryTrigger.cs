@@ -233,7 +233,7 @@ public sealed class RecoveryTrigger(
         {
             return new PlanBlocker(
                 BlockerCode.NoQuorum,
-                $"The active site has restarted, and the site of {silent.Key} is silent and may have been promoted. If it was not, put {silent.Key} in downtime."
+                $"The active site has restarted, and the site of {silent.Key} is silent and may have been promoted. If it was not, begin a new downtime for {silent.Key}."
             );
         }
 
