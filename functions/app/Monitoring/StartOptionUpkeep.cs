@@ -4,7 +4,6 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Core.Protection;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
-using Microsoft.Extensions.Logging;
 
 namespace Ham4Db.Functions.Monitoring;
 

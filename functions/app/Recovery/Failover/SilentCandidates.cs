@@ -1,4 +1,3 @@
-using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Agents;
@@ -8,7 +7,6 @@ using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Recovery.Switchovers;
-using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 

@@ -11,7 +11,6 @@ using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Storage;
-using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Recovery.Switchovers;
 

@@ -9,7 +9,6 @@ using Ham4Db.Functions.Routing;
 using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
-using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Recovery.Switchovers;
 
