@@ -12,9 +12,9 @@ few=3      # so many failed tests of a suite are run again
 alone=(faults)
 # Any other suite starts when a lane is free, in this order: those that mostly wait beside those that compute, the short ones last.
 # More lanes are slower: servers, managers and their watchers cost processor time for as long as they are up.
-three_at_a_time=(endtoend managers infra simulation app mysql storage agent postgresql scaleout runtime opengauss packages)
+three_at_a_time=(endtoend managers infra simulation mysql storage agent postgresql scaleout runtime opengauss packages)
 two_at_a_time=(durability web cli)
-beside_production=(model format core) # They only compute, and it mostly waits.
+beside_production=(app model format core) # They only compute, and it mostly waits.
 declare -A starts_after=(
   [opengauss]='endtoend'      # many database servers at once: beside each other they would not answer in time
   [web]='endtoend managers'   # the browser drops its requests when a network is made

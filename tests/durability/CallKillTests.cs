@@ -19,7 +19,7 @@ public sealed class CallKillTests
         new(IsBefore: false, 1, "server repoint"),
     ];
 
-    [Fact]
+    [LongFact]
     public async Task It_is_done_once()
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb);

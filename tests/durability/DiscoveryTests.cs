@@ -6,7 +6,7 @@ namespace Ham4Db.Durability.Tests;
 
 public sealed class DiscoveryTests
 {
-    [Fact]
+    [LongFact]
     public async Task A_topology_is_found_wherever_the_manager_is_killed_meanwhile()
     {
         await using var topology = await Topology.StartAsync(

@@ -8,7 +8,7 @@ namespace Ham4Db.Durability.Tests;
 /// <summary>An operation on one instance ends the same wherever the manager is killed in it. Server 0 is the primary of 1 and 2; 2 is operated on while rows are written.</summary>
 public sealed partial class InstanceOperationKillTests
 {
-    [Fact]
+    [LongFact]
     public Task It_is_done_once_and_whole() =>
         KillRounds.RunAsync(
             On(ServerFlavor.MariaDb, DetachAsync, DelayAsync, StopAndStartAsync),

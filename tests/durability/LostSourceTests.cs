@@ -19,7 +19,7 @@ public sealed class LostSourceTests
     ];
 
     /// <summary>Servers 3 and 4 replicate from 1, and after each round from the other one of 1 and 2.</summary>
-    [Fact]
+    [LongFact]
     public async Task Replicas_of_a_dead_intermediate_get_the_same_source_wherever_the_manager_is_killed()
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb, new TopologyLayout([-1, 0, 0, 1, 1]));

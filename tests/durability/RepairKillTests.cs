@@ -13,7 +13,7 @@ public sealed class RepairKillTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [LongFact]
     public async Task A_primary_gets_the_acknowledgements_that_it_waits_for_and_no_more_and_is_writable()
     {
         await using var rig = await Rig.StartAsync(ServerFlavor.MariaDb, configure: o =>

@@ -61,6 +61,9 @@ internal sealed class Player : IDisposable
 
         // W^X slows down the JIT compiler, which is most of the cost of the first hundred rounds.
         start.Environment["DOTNET_EnableWriteXorExecute"] = "0";
+
+        // A worker runs long enough to profit from optimized code, which test.sh postpones for short-lived processes.
+        start.Environment.Remove("DOTNET_TC_CallCountThreshold");
         return Process.Start(start)!;
     }
 }

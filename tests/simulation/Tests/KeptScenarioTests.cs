@@ -29,7 +29,7 @@ public sealed class KeptScenarioTests(SharedPlayer shared) : IClassFixture<Share
     {
         var scenario = Scenario.Read(Sources.PathOf($"kept/{file}"));
 
-        Assert.All(Enumerable.Range(1, 6), seed =>
+        Assert.All(Enumerable.Range(1, LongMatrix.IsWanted ? 6 : 2), seed =>
             Assert.Empty(shared.Player.Play(scenario with { Seed = seed }).Violations)
         );
     }
