@@ -179,7 +179,11 @@ internal static partial class MemberDifferences
 
         return topology.SourceOf(member.Key) is { } source
             ? source.IsDemoted
-            : !channel.IsConnected && member.Downtime?.Reason == Downtime.LostInRecovery;
+            : !channel.IsConnected
+                && (
+                    member.Downtime?.Reason == Downtime.LostInRecovery
+                    || topology.Desired.Find(member.Key)?.FormerSource == channel.Source
+                );
     }
 
     // The last snapshot of a server that is down says nothing about the version with which it will return.

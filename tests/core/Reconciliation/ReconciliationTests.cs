@@ -25,6 +25,20 @@ public sealed class ReconciliationTests
     };
 
     [Fact]
+    public void A_replica_that_a_failover_stopped_rejoins_although_the_former_primary_is_forgotten()
+    {
+        var fleet = TestFleet.Oracle().Learn().From(9, 2).NoReceiver(2);
+        fleet.Member([1], member => member with { HoldsTerm = true });
+        var entry = fleet.Desired.Find(TestFleet.Key(2))! with { FormerSource = TestFleet.Key(9) };
+        fleet.Desired = fleet.Desired with { Members = [entry] };
+
+        var difference = Assert.Single(Differences.Find(fleet.Topology, new()));
+
+        Assert.True(difference.IsRejoin());
+        Assert.Empty(difference.Obstacle);
+    }
+
+    [Fact]
     public void A_cluster_as_found_has_no_differences_and_teaches_nothing_twice()
     {
         var fleet = SemiSynchronous(replicas: 2);
