@@ -54,20 +54,22 @@ public sealed class AbsentManagerTests(Supplies supplies)
 
         await shop.SurviveAsync("restart of the primary without managers and its agent", async () =>
         {
+            var primary = await shop.FindPrimaryAsync();
             await ControlManagersAsync(lab, "stop");
-            Assert.Equal("f", await lab.QueryAsync("db1", "SELECT pg_is_in_recovery()"));
-            await lab.RunAsync("db1", "systemctl stop ham4db-agent && systemctl restart postgresql@15-main");
-            await lab.UntilAsync("db1", "pg_isready");
-            Assert.Equal("t", await lab.QueryAsync("db1", "SELECT pg_is_in_recovery()"));
-            await lab.RunAsync("db1", "systemctl start ham4db-agent");
+            Assert.Equal("f", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
+            await lab.RunAsync(primary, "systemctl stop ham4db-agent && systemctl restart postgresql@15-main");
+            await lab.UntilAsync(primary, "pg_isready");
+            Assert.Equal("t", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
+            await lab.RunAsync(primary, "systemctl start ham4db-agent");
             await ControlManagersAsync(lab, "start");
         });
 
         await shop.SurviveAsync("restart of the primary beside its agent", async () =>
         {
-            await lab.RunAsync("db1", "systemctl restart postgresql@15-main");
-            await lab.UntilAsync("db1", "pg_isready");
-            Assert.Equal("f", await lab.QueryAsync("db1", "SELECT pg_is_in_recovery()"));
+            var primary = await shop.FindPrimaryAsync();
+            await lab.RunAsync(primary, "systemctl restart postgresql@15-main");
+            await lab.UntilAsync(primary, "pg_isready");
+            Assert.Equal("f", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
         });
     }
 
