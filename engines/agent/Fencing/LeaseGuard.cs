@@ -37,7 +37,11 @@ internal sealed class LeaseGuard(
 
     private OperationProgress Progress => new OperationProgress(desk, "(self-fencing)", logger);
 
-    private bool MayResume => lease.Holds && !lease.IsReplaced;
+    private bool MayResume => lease.Holds && !lease.IsReplaced && !IsDownAndCutOff;
+
+    // Before the promotion of another site, an operator stops the servers of this one, and may leave the agents running.
+    private bool IsDownAndCutOff =>
+        lease is { State.HasStandbySite: true, IsCutOff: true } && database.CanDemote && !Server.Alive;
 
     // The fence keeps openGauss from running as a primary, and its rejoin starts it before a manager disowns it.
     private bool IsFenced => database is { CanFence: true, CanDemote: false } && desk.State.FenceReason is not null;
@@ -226,13 +230,7 @@ internal sealed class LeaseGuard(
     {
         try
         {
-            // Before the promotion of another site, an operator stops the servers of this one, and may leave the agents running.
-            if (
-                lease is { State: { HasStandbySite: true, AwaitsManager: false }, IsCutOff: true }
-                && database.CanDemote
-                && desk.RunningId.Length == 0
-                && !Server.Alive
-            )
+            if (!lease.State.AwaitsManager && desk.RunningId.Length == 0 && IsDownAndCutOff)
             {
                 GuardSiteReturn();
             }

@@ -6,12 +6,14 @@ namespace Ham4Db.Agent.Fencing;
 /// <param name="Members">The size of the cluster if the manager answers from a shared store, and 0 otherwise.</param>
 /// <param name="IsUnopposed">The manager knows of no failover, but cannot speak for the others without its store.</param>
 /// <param name="HasStandbySite">A site can be promoted without the knowledge of this server's witnesses.</param>
+/// <param name="HasSilentSite">The manager reaches no server of a standby site.</param>
 internal sealed record LeaseTerms(
     string? Verdict,
     IReadOnlyList<LeaseReplica>? Replicas = null,
     int Members = 0,
     bool IsUnopposed = false,
-    bool HasStandbySite = false
+    bool HasStandbySite = false,
+    bool HasSilentSite = false
 )
 {
     public const string Granted = "granted";

@@ -82,8 +82,8 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
         Answers.Exists(terms => terms.Verdict == LeaseTerms.Replaced)
         && (State.AwaitsManager || Confirmations < State.Witnesses.Count);
 
-    /// <summary>No manager renews the lease, and one that does not answer may be promoting another site.</summary>
-    public bool IsCutOff => !IsGranted && Answers.Count < Managers;
+    /// <summary>Another site may be promoted unnoticed: no manager renews the lease, or one that does has lost that site.</summary>
+    public bool IsCutOff => IsGranted ? Grants.Exists(terms => terms.HasSilentSite) : Answers.Count < Managers;
 
     /// <summary>At least one manager knows the server as the primary.</summary>
     public bool IsGranted => Grants.Count > 0;

@@ -10,17 +10,13 @@ public static class SiteOutage
     /// <param name="writerStartedAt">The start of the process that the term names.</param>
     public static ClusterMember? FindPossibleSuccessor(ClusterTopology topology, DateTimeOffset? writerStartedAt)
     {
-        if (topology.Primary is not { Placement: not null } primary)
+        if (topology.Primary is not { Placement: not null } primary || writerStartedAt is null)
         {
             return null;
         }
         var running = topology.SiteOf(primary).Where(member => member.IsLastCheckValid).ToList();
-        return topology
-            .Members.Values.Where(topology.IsAtStandbySite)
-            .GroupBy(member => member.FindSite())
-            .Where(site =>
-                site.All(member => !member.IsLastCheckValid) && !WasReplaced(site) && !site.Any(IsConfirmedDown)
-            )
+        return FindSilentSites(topology)
+            .Where(site => !site.Any(IsConfirmedDown))
             .Select(site => site.MaxBy(member => member.Snapshot.SeenAt)!)
             .FirstOrDefault(last => HasRestartedSince(last.Snapshot.SeenAt));
 
@@ -29,10 +25,21 @@ public static class SiteOutage
             silent.Downtime is { Reason: not (Downtime.LostInRecovery or Downtime.RollingRestart) } downtime
             && running.Exists(member => member.FindStart() < downtime.BeginsAt);
 
-        // A term whose process is newer was granted during that silence, as in a rolling restart.
+        // A server that is older than the last writer has run through, even if that writer began during the silence.
         bool HasRestartedSince(DateTimeOffset heardAt) =>
-            writerStartedAt < heardAt && running.TrueForAll(member => member.FindStart() > heardAt);
+            running.TrueForAll(member =>
+                member.FindStart() > heardAt
+                && member.FindStart() > writerStartedAt
+                && member.Snapshot.StartedAt != writerStartedAt
+            );
     }
+
+    /// <summary>The standby sites of which no server responds, except one that is still down after its replacement.</summary>
+    public static IEnumerable<IEnumerable<ClusterMember>> FindSilentSites(ClusterTopology topology) =>
+        topology
+            .Members.Values.Where(topology.IsAtStandbySite)
+            .GroupBy(member => member.FindSite())
+            .Where(site => site.All(member => !member.IsLastCheckValid) && !WasReplaced(site));
 
     // A site that has been heard since its demotion may have been promoted again, even without its former primary.
     private static bool WasReplaced(IEnumerable<ClusterMember> site) =>

@@ -12,6 +12,9 @@ internal sealed record LeaseTerms(LeaseVerdict Verdict, IReadOnlyList<LeaseRepli
     /// <summary>A site can be promoted without the knowledge of the primary's witnesses.</summary>
     public bool HasStandbySite { get; init; }
 
+    /// <summary>This manager reaches no server of a standby site, and so would not learn of its promotion.</summary>
+    public bool HasSilentSite { get; init; }
+
     /// <summary>The witnesses that a failover can rely on: none if these terms let the agent drop any of them.</summary>
     public string KeptOf(IReadOnlyList<string> witnesses)
     {

@@ -23,6 +23,18 @@ public sealed class WriteLeaseTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_primary_is_cut_off_together_with_a_manager_that_has_lost_a_standby_site(bool hasSilentSite)
+    {
+        var lease = LeaseOf(2);
+
+        lease.HearManager(Managers[0], _time.GetTimestamp(), Grant(lease) with { HasSilentSite = hasSilentSite });
+
+        Assert.Equal(hasSilentSite, lease.IsCutOff);
+    }
+
+    [Theory]
     [InlineData(2, 1, 0, 0, true)]
     [InlineData(3, 1, 0, 0, false)]
     [InlineData(2, 0, 2, 0, true)]

@@ -250,6 +250,8 @@ public sealed class PlacementTests
     [InlineData(10, 1000, true)]
     [InlineData(1000, 1000, false)]
     [InlineData(10, 10, false)]
+    [InlineData(10, 50, true)]
+    [InlineData(70, 50, false)]
     public void A_silent_site_may_have_been_promoted_only_if_the_whole_active_site_has_restarted(
         int replicaUptime,
         int writerAge,

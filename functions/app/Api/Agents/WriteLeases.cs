@@ -129,6 +129,7 @@ internal sealed class WriteLeases(
         )
         {
             HasStandbySite = hasStandbySite,
+            HasSilentSite = SiteOutage.FindSilentSites(topology).Any(),
         };
     }
 

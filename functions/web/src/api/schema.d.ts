@@ -1789,6 +1789,8 @@ export interface components {
             isUnopposed?: boolean;
             /** @description A site can be promoted without the knowledge of the primary's witnesses. */
             hasStandbySite?: boolean;
+            /** @description This manager reaches no server of a standby site, and so would not learn of its promotion. */
+            hasSilentSite?: boolean;
         };
         /**
          * @description A manager's decision about a write lease.
