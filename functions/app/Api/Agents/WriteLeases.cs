@@ -116,7 +116,11 @@ internal sealed class WriteLeases(
         if (
             isSuspended
             && hasStandbySite
-            && (view.IsStale || SiteOutage.FindPossibleSuccessor(topology, state.Term?.Process) is not null)
+            && (
+                view.IsStale
+                || IsAtReplacedSite(topology, state, primary)
+                || SiteOutage.FindPossibleSuccessor(topology, state.Term?.Process) is not null
+            )
         )
         {
             return Withheld;
@@ -151,6 +155,13 @@ internal sealed class WriteLeases(
             && view.Topology.Primary is { HoldsProtectedTerm: true, IsDemoted: false } successor
             && successor.Key != entry.Key;
     }
+
+    // A promotion demotes only the primary that its manager knew, and the lost site may have had a later one.
+    private static bool IsAtReplacedSite(ClusterTopology topology, ClusterState state, ClusterMember server) =>
+        state is { ActiveRecovery: null, Term: { Epoch: > 0 } term }
+        && state.FindUnsettled() is null
+        && topology.Members.GetValueOrDefault(term.Key) is { } holder
+        && !holder.SharesSiteWith(server);
 
     private static bool HasOtherWriter(ClusterView view, ClusterMember member) =>
         view.State.ActiveRecovery is null
