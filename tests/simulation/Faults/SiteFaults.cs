@@ -8,6 +8,7 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
 {
     private static readonly TimeSpan DrillPatience = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan TimeBetweenStarts = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan TimeToDecide = TimeSpan.FromSeconds(15);
 
     private World World => site.World;
 
@@ -67,6 +68,12 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
             await StopBehindPartitionAsync(blow, lost, PromoteAsync);
             return;
         }
+        if (blow.Fault.Variant % 8 is 5 or 6)
+        {
+            await LoseWithManagersAsync(blow, lost, PromoteAsync);
+            return;
+        }
+
         await servers.FailPowerAsync(blow with { Server = Primary }, "the active site loses power", lost, PromoteAsync);
 
         async Task PromoteAsync() =>
@@ -76,6 +83,55 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
                 $"{Cluster}/promote-site?wait=20",
                 $$"""{"site":"{{standby}}","confirm":true}"""
             );
+    }
+
+    // The manager at the standby site starts from a backup, so it has missed the last changes of the primary.
+    // The agents there have missed them too if the link failed first.
+    private async Task LoseWithManagersAsync(Blow blow, List<Host> hosts, Func<Task> promoteAsync)
+    {
+        var restore = Backups.StoreOf(site).TakeBackup();
+        var standbys = Standbys.ConvertAll(server => server.Host);
+        var cut = new Cut(standbys, [.. World.Hosts.Except(standbys)]);
+        if (blow.Fault.Variant % 8 == 6)
+        {
+            blow.Tell("the standby site is isolated");
+            World.Network.Cuts.Add(cut);
+        }
+
+        for (var count = 0; count <= blow.Fault.Variant % 3; count++)
+        {
+            await operators.RequestAsync(
+                blow,
+                "requests a switchover",
+                $"{Cluster}/takeover?wait=20",
+                """{"auto":true}"""
+            );
+            await World.Scheduler.DelayAsync(TimeBetweenStarts);
+        }
+
+        site.Managers.ForEach(manager => manager.StartBlockers++);
+        site.Managers.ForEach(manager => manager.Process?.Kill());
+        await servers.FailPowerAsync(
+            blow with
+            {
+                Server = Primary,
+            },
+            "the active site and its managers lose power",
+            hosts,
+            RestoreAndPromoteAsync
+        );
+
+        async Task RestoreAndPromoteAsync()
+        {
+            World.Tell("the managers start from a backup");
+            World.Network.Cuts.Remove(cut);
+            restore();
+            site.Managers.ForEach(manager => manager.DeleteRuntime());
+            site.Managers.ForEach(manager => manager.StartBlockers--);
+            site.StartDaemons();
+            await World.Scheduler.DelayAsync(TimeToDecide);
+            await promoteAsync();
+        }
     }
 
     // The servers are started again before the link is back, and before any agent that was stopped with them.

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.State.Clusters;
@@ -31,17 +32,7 @@ internal static class DemotionTransitions
         // Such a replica needs the same export and rebuild as its source.
         if (state.FindDemotion(report.DivergedWith) is { } source && state.Demoted.All(d => d.Key != report.Key))
         {
-            var follower = new DemotedInstance
-            {
-                Key = report.Key,
-                RecoveryUid = source.RecoveryUid,
-                At = source.At,
-                Successor = source.Successor,
-                PromotedAt = source.PromotedAt,
-                WasProtected = source.WasProtected,
-                LostItsSite = source.LostItsSite,
-            };
-            return state with { Demoted = [.. state.Demoted, follower] };
+            return state with { Demoted = [.. state.Demoted, source.ExtendTo(report.Key)] };
         }
 
         var rejoined = report.HasRejoined();
@@ -76,7 +67,11 @@ internal static class DemotionTransitions
     /// <summary>The recovery with the loss that its old primary revealed when it returned.</summary>
     public static RecoveryRecord CorrectLoss(RecoveryRecord recovery, RejoinReport report, bool wasProtected = false)
     {
-        if (recovery.Plan is not { } plan || plan.Loss.Correction == report.Lost)
+        // The servers of a lost site return in any order, and a replica may have only a part of the loss.
+        if (
+            recovery.Plan is not { } plan
+            || (plan.Loss.Correction is { } known && CountOf(report.Lost) <= CountOf(known))
+        )
         {
             return recovery;
         }
@@ -91,7 +86,9 @@ internal static class DemotionTransitions
 
         // A primary that waited for its replicas usually dies with commits that no client has been told of.
         var wasWaiting =
-            plan.Loss.Verdict == LossVerdict.None && recovery.Kind == RecoveryKind.DeadPrimary && !report.WroteAlone;
+            plan is { Loss.Verdict: LossVerdict.None, Site: null }
+            && recovery.Kind == RecoveryKind.DeadPrimary
+            && !report.WroteAlone;
         var caveat = wasWaiting ? " Its commits waited for replicas, so clients may never have seen them succeed." : "";
         var loss = plan.Loss with
         {
@@ -192,6 +189,9 @@ internal static class DemotionTransitions
                 ),
             ],
         };
+
+    private static long CountOf(string lost) =>
+        long.TryParse(lost.Split(' ')[0], CultureInfo.InvariantCulture, out var count) ? count : 0;
 
     // A decision is for what was shown: if it came to nothing, the next one is another.
     private static DemotedInstance Tried(DemotedInstance demoted, RejoinReport report) =>

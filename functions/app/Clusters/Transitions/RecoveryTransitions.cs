@@ -64,7 +64,7 @@ internal static class RecoveryTransitions
             ClusterId = request.ClusterId,
             ClusterName = request.ClusterName,
             ClusterAlias = request.ClusterAlias,
-            Epoch = state.Epoch + 1,
+            Epoch = SiteTransitions.NextEpoch(state, request),
             Kind = request.Kind,
             Code = request.Code,
             Failed = request.Primary,
@@ -155,6 +155,7 @@ internal static class RecoveryTransitions
         DateTimeOffset now
     )
     {
+        state = SiteTransitions.DemoteLostSite(state, outcome);
         var active = state.ActiveRecovery!;
         var closed = active with
         {

@@ -123,4 +123,18 @@ public sealed record DemotedInstance : StoredRecord
 
     /// <summary>When the process that failed had started, by the server's own clock; null if unknown.</summary>
     public DateTimeOffset? ProcessStartedAt { get; init; }
+
+    /// <summary>The demotion of another server that shares this one's fate, and needs the same export and rebuild.</summary>
+    public DemotedInstance ExtendTo(InstanceKey other) =>
+        new()
+        {
+            Key = other,
+            RecoveryUid = RecoveryUid,
+            At = At,
+            Clock = Clock,
+            Successor = Successor,
+            PromotedAt = PromotedAt,
+            WasProtected = WasProtected,
+            LostItsSite = LostItsSite,
+        };
 }
