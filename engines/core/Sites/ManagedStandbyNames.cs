@@ -27,6 +27,10 @@ public static class ManagedStandbyNames
         primary.Key.Engine == DatabaseEngine.PostgreSql
         && (
             primary.HasAcknowledgerRules()
-            || primary.Snapshot.SemiSync.SynchronousStandbyNames.Contains(Marker, StringComparison.Ordinal)
+            // A new store has no placement until it has learned the term, and must not take the rules for removed.
+            || (
+                primary.Placement is not null
+                && primary.Snapshot.SemiSync.SynchronousStandbyNames.Contains(Marker, StringComparison.Ordinal)
+            )
         );
 }
