@@ -6,8 +6,10 @@ namespace Ham4Db.Simulator.Engines;
 internal sealed class KeptConnection
 {
     private static readonly TimeSpan OpeningTime = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan EndingTime = TimeSpan.FromMilliseconds(250);
 
     private readonly TaskCompletionSource _closed = new();
+    private Task? _ending;
     private bool _isOpen;
     private bool _isTaken;
 
@@ -25,6 +27,10 @@ internal sealed class KeptConnection
 
     /// <summary>The server has announced its shutdown.</summary>
     public bool WasWarned { get; private set; }
+
+    /// <summary>A refusal can overtake the announcement, so the engines' ShutdownWatch waits for it once.</summary>
+    public Task AwaitEndingAsync(TimeProvider clock) =>
+        Closed.IsCompleted ? Closed : _ending ??= Task.WhenAny(Closed, Task.Delay(EndingTime, clock));
 
     public SimProcess? TakeForFence()
     {

@@ -162,7 +162,13 @@ internal abstract class SqlEngine<TServer>(World world, SimProcess process) : ID
 
         // The engine tries a new connection after a broken one, and so reports a refusal.
         var kind = failure == CallFailure.Disconnected ? CallFailure.Refused : failure;
-        var isAnnounced = _kept.GetValueOrDefault(key)?.WasWarned == true;
+        var kept = _kept.GetValueOrDefault(key);
+        if (kind == CallFailure.Refused && kept is not null)
+        {
+            await kept.AwaitEndingAsync(process.Clock).WaitAsync(cancellationToken);
+        }
+
+        var isAnnounced = kept?.WasWarned == true;
         var isRestarting = isAnnounced || (kind == CallFailure.Refused && SaysItIsRestarting(server));
         return (default, kind.At(key) with { IsRestarting = isRestarting });
     }
