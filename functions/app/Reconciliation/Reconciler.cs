@@ -70,20 +70,31 @@ public sealed class Reconciler(
         var differences = Differences.Find(topology, Policies.ForRecovery(options, topology));
         var safe = differences.Where(difference => difference.IsSafe()).ToList();
         _schedule.Keep(safe);
-        foreach (var difference in safe)
+        if (ObserveOnly.Applies(options, topology))
         {
-            if (ObserveOnly.Applies(options, topology))
+            foreach (var difference in safe)
             {
                 await RecordAsync(difference, cancellationToken);
             }
-            else if (difference.IsRejoin())
+
+            return;
+        }
+
+        foreach (var difference in safe.Where(difference => !difference.IsRejoin()))
+        {
+            // A repair raises the epoch, which would end any rejoin that began with it.
+            if (
+                await MayRepairAsync(difference, topology, isStored, cancellationToken)
+                && await TryRepairAsync(difference, topology, client, cancellationToken)
+            )
             {
-                await rejoins.StartAsync(difference, topology, client, cancellationToken);
+                return;
             }
-            else if (await MayRepairAsync(difference, topology, isStored, cancellationToken))
-            {
-                await RepairAsync(difference, topology, client, cancellationToken);
-            }
+        }
+
+        foreach (var difference in safe.Where(difference => difference.IsRejoin()))
+        {
+            await rejoins.StartAsync(difference, topology, client, cancellationToken);
         }
     }
 
@@ -316,7 +327,7 @@ public sealed class Reconciler(
             && !HostFilters.Matches(options.RecoveryIgnoreHostnameFilters, key.Host, key.Port);
     }
 
-    private async Task RepairAsync(
+    private async Task<bool> TryRepairAsync(
         Difference difference,
         ClusterTopology topology,
         DurableTaskClient client,
@@ -345,6 +356,8 @@ public sealed class Reconciler(
             var message = $"{difference.Description} Operation {order.Uid} repairs that.";
             await cluster.AuditAsync(OperationKind.Reconcile, difference.Instance, message, cancellationToken);
         }
+
+        return isStarted;
     }
 
     private async Task RecordAsync(Difference difference, CancellationToken cancellationToken)
