@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Configuration;
@@ -77,7 +79,11 @@ public sealed partial class AutoRebuild(
         var topology = await reader.ReadAsync(id.ClusterId, context.CancellationToken);
         foreach (var member in FindDue(state, topology, options, time.GetUtcNow()))
         {
-            if (!member.IsDemoted && !await IsRefusedAsync(topology, member, context.CancellationToken))
+            if (
+                !member.IsDemoted
+                && !MayHaveStaleWal(state, member)
+                && !await IsRefusedAsync(topology, member, context.CancellationToken)
+            )
             {
                 continue;
             }
@@ -126,6 +132,13 @@ public sealed partial class AutoRebuild(
             .Select(d => topology.Members.GetValueOrDefault(d.Key))
             .OfType<ClusterMember>()
             .Where(member => RefusedReplicas.CannotRejoin(topology, member));
+
+    // A standby that has streamed from a restored primary has other WAL at the same positions, which no probe shows.
+    private static bool MayHaveStaleWal(ClusterState state, ClusterMember suspect) =>
+        state.LastRecovery is { Code: AnalysisCode.OutdatedPrimary, Plan: { } plan } recovery
+        && suspect.Downtime is { Reason: Downtime.LostInRecovery }
+        && recovery.LostReplicas.Contains(suspect.Key)
+        && plan.Steps.Any(step => step.Kind == PlanStepKind.Repoint && step.Target == suspect.Key);
 
     // Every manager without the store opens this rebuild. Under one ID, the agent runs each of its steps once.
     private static string DeriveUid(ClusterState state, InstanceKey key)
