@@ -92,6 +92,12 @@ public sealed class LostSourceTests
             && (await fleet.CallAsync("last-pseudo-gtid/#4")).Code == "OK"
         );
 
+        // MariaDB saves a file position after the commit, so a kill between the two would break this server's own applier.
+        if (flavor == ServerFlavor.MariaDb)
+        {
+            await fleet.Server(1).ExecuteAsync("STOP SLAVE SQL_THREAD", Cancelled);
+        }
+
         fleet.Server(1).Kill();
         var recovery = await fleet.WaitForRecoveryAsync();
         await AssertMovedAsync(fleet, recovery, AnalysisCode.DeadIntermediatePrimary, (3, 2), (4, 2));
