@@ -169,7 +169,7 @@ public static class FailureAnalysis
             Policy = policy,
             IsPrimary = topology.IsPrimary(member.Key),
             IsCoPrimary = topology.IsCoPrimary(member.Key),
-            IsDemoted = member.IsDemoted,
+            IsDemoted = member.IsDemoted && (member.IsLastCheckValid || !topology.IsReplicaOfLostSite(member)),
             IsUnfenced = member.IsUnfenced,
             IsDiverged = member.IsDiverged,
             RefusesNewConnections = member.RefusesNewConnections,

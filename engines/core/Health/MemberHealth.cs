@@ -34,6 +34,13 @@ public static class MemberHealth
         new(
             HealthCode.FormerPrimaryDiverged,
             HealthState.Degraded,
+            (facts, member) => member.IsDiverged && facts.Topology.IsReplicaOfLostSite(member),
+            names => $"These replicas have diverged and may hold the only copy of committed transactions: {names}.",
+            (_, member) => $"ham4db errant {member.Key}"
+        ),
+        new(
+            HealthCode.FormerPrimaryDiverged,
+            HealthState.Degraded,
             (_, member) => member.IsDiverged,
             names => $"The former primary {names} has diverged and may hold the only copy of committed transactions.",
             (_, member) => $"ham4db errant {member.Key}"
@@ -55,18 +62,12 @@ public static class MemberHealth
         new(
             HealthCode.FormerPrimaryDown,
             HealthState.Degraded,
-            (_, member) => !IsExcused(member) && member is { IsDemoted: true, IsLastCheckValid: false },
+            (facts, member) => AwaitsRejoin(facts, member) && !member.IsLastCheckValid,
             names =>
                 $"The former primary {names} is down. Start it unless its agent is rejoining it, or forget it if it is permanently gone.",
             Topology
         ),
-        new(
-            HealthCode.FormerPrimaryNotRejoined,
-            HealthState.Degraded,
-            (_, member) => !IsExcused(member) && member.IsDemoted,
-            NotRejoined,
-            Topology
-        ),
+        new(HealthCode.FormerPrimaryNotRejoined, HealthState.Degraded, AwaitsRejoin, NotRejoined, Topology),
         new(
             HealthCode.ReplicaUnreachable,
             HealthState.Degraded,
@@ -157,6 +158,12 @@ public static class MemberHealth
             $"The agent of {names} is down, so Ham4Db cannot see that server. Its replication still works.",
             ShowAgents
         );
+
+    // The rules for replicas describe those of a lost site, unless a failed rejoin has more to say.
+    private static bool AwaitsRejoin(HealthFacts facts, ClusterMember member) =>
+        member.IsDemoted
+        && !IsExcused(member)
+        && (!facts.Topology.IsReplicaOfLostSite(member) || facts.FailedRejoins.Any(failed => failed.Key == member.Key));
 
     private static string NotRejoined(string names) => $"The former primary {names} has not rejoined the cluster.";
 

@@ -84,4 +84,8 @@ public static class MemberPlacement
     /// <summary>Whether a member is at another site than the primary.</summary>
     public static bool IsAtStandbySite(this ClusterTopology topology, ClusterMember member) =>
         topology.Primary is { } primary && !member.SharesSiteWith(primary);
+
+    /// <summary>Whether a member was demoted with its site, and was a replica when it was last seen.</summary>
+    public static bool IsReplicaOfLostSite(this ClusterTopology topology, ClusterMember member) =>
+        member is { IsDemoted: true, Snapshot.IsReplica: true } && topology.IsAtStandbySite(member);
 }

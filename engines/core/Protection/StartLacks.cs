@@ -9,6 +9,9 @@ namespace Ham4Db.Core.Protection;
 /// </remarks>
 internal static class StartLacks
 {
+    public const string StartWithoutAcknowledging =
+        "Set rpl_semi_sync_slave_enabled or rpl_semi_sync_replica_enabled to OFF in my.cnf. On a joined host, the managers do that.";
+
     private const int MostNames = 10;
 
     public static IEnumerable<ProtectionLack> Of(ProtectionFacts facts) =>
@@ -24,7 +27,7 @@ internal static class StartLacks
             yield return new(
                 LackCode.StartsAcknowledging,
                 "After a restart, the server may acknowledge commits although its placement forbids that.",
-                "Set rpl_semi_sync_slave_enabled or rpl_semi_sync_replica_enabled to OFF in my.cnf. On a joined host, the managers do that.",
+                StartWithoutAcknowledging,
                 [server.Key]
             );
         }

@@ -75,7 +75,16 @@ internal static partial class MemberDifferences
             yield return new(key, DifferenceKind.GaveUp, $"{key} has stopped trying to reconnect to {channel.Source}.");
         }
 
-        if (HasStaleConnection(member, topology) || SleepsThroughRestart(member, topology))
+        if (SleepsThroughRestart(member, topology))
+        {
+            yield return new(
+                key,
+                DifferenceKind.StaleConnection,
+                $"{key} is waiting to reconnect to {channel.Source}."
+            );
+        }
+
+        if (HasStaleConnection(member, topology))
         {
             yield return new(
                 key,
@@ -159,8 +168,13 @@ internal static partial class MemberDifferences
                 Key.Engine: DatabaseEngine.MySql,
                 Snapshot.Replication: { Receiver: ReplicationThreadState.Other, ReceiverErrorNumber: not AccessDenied }
             }
-        && topology.SourceOf(member.Key) is { IsLastCheckValid: true, HoldsProtectedTerm: true } source
-        && source.Snapshot.UptimeSeconds is >= QuickReconnectSeconds and < LongestReceiverTimeoutSeconds
+        && topology.Primary!.HoldsProtectedTerm
+        && topology.SourceOf(member.Key)
+            is { IsLastCheckValid: true, Snapshot.UptimeSeconds: >= QuickReconnectSeconds } source
+        && (
+            source.Snapshot.UptimeSeconds < LongestReceiverTimeoutSeconds
+            || member.Snapshot.UptimeSeconds < LongestReceiverTimeoutSeconds
+        )
         && member.Snapshot.SeenAt >= source.FindStart() + TimeSpan.FromSeconds(QuickReconnectSeconds);
 
     /// <summary>Whether a replica has missed a change of the primary. A detached or reserved one stays behind on purpose.</summary>

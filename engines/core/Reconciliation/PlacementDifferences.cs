@@ -35,7 +35,8 @@ internal static class PlacementDifferences
         if (!needsCopy && FindSource(topology, replica) is { } wanted)
         {
             // Followers move after the new leader, because each move waits until the leader has caught up with them.
-            var becomesLeader = StandbyLeader.IsLost(topology, source) && wanted.Key == topology.Primary!.Key;
+            var hasFailed = StandbyLeader.IsLost(topology, source) || StandbyLeader.IsCutOff(topology, source);
+            var becomesLeader = hasFailed && wanted.Key == topology.Primary!.Key;
             var isReady =
                 wanted is { IsLastCheckValid: true, Snapshot.Replication: null or { IsRunning: true } }
                 && !topology.IsDescendantOf(wanted.Key, replica.Key)

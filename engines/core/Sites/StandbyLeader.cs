@@ -20,6 +20,7 @@ public static class StandbyLeader
             .Where(server => !IsLost(topology, server))
             // A site switch promotes the leader.
             .OrderByDescending(MayBePromoted)
+            .ThenBy(server => IsCutOff(topology, server))
             .ThenByDescending(server => FollowsAnotherSite(topology, server))
             // The leader keeps its role, because a change of leader interrupts the replication of the whole site.
             .ThenByDescending(server => topology.DescendantsOf(server.Key).Count)
@@ -41,6 +42,12 @@ public static class StandbyLeader
             MemberHealth.IsExcused(server) && server.LastChecked - server.Snapshot.SeenAt < ExcusedAbsence;
         return !isHeard && !(isExpectedBack && replicas.Count > 0);
     }
+
+    /// <summary>Whether a server cannot connect to a primary that works. Another server of its site may be able to.</summary>
+    public static bool IsCutOff(ClusterTopology topology, ClusterMember server) =>
+        server is { IsLastCheckValid: true, Snapshot.Replication.Receiver: ReplicationThreadState.Other }
+        && topology.Primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false } primary
+        && topology.SourceOf(server.Key)?.Key == primary.Key;
 
     private static bool MayBePromoted(ClusterMember server) =>
         server

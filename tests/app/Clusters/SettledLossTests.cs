@@ -10,7 +10,7 @@ using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Tests.Clusters;
 
-/// <summary>A possible loss is ruled out when the former primary returns with nothing of its own.</summary>
+/// <summary>A possible loss is counted or ruled out when the former primary returns.</summary>
 public sealed class SettledLossTests
 {
     private static readonly InstanceKey Old = new(DatabaseEngine.MySql, "db1", 3306);
@@ -82,5 +82,19 @@ public sealed class SettledLossTests
         var stale = Failover with { Code = AnalysisCode.OutdatedPrimary };
 
         Assert.Same(stale, DemotionTransitions.RuleOutLoss(stale, Old));
+    }
+
+    [Theory]
+    [InlineData("12 transactions", "9 transactions")]
+    [InlineData("9 transactions", "12 transactions")]
+    [InlineData("12 transactions", "At least 1 transaction")]
+    public void The_largest_loss_counts_whichever_server_returns_last(string first, string last)
+    {
+        var report = new RejoinReport(Old, "It has diverged.", ErrantGtidSet: null);
+
+        var corrected = DemotionTransitions.CorrectLoss(Failover, report with { Lost = first });
+        corrected = DemotionTransitions.CorrectLoss(corrected, report with { Lost = last });
+
+        Assert.Equal("12 transactions", corrected.Plan?.Loss.Correction);
     }
 }

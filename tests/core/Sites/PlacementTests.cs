@@ -1,5 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Protection;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Core.Sites;
 using Ham4Db.Core.Tests.Fixtures;
@@ -158,6 +159,32 @@ public sealed class PlacementTests
         fleet.FailsToConnect(5);
 
         Assert.Equal(TestFleet.Key(5), StandbyLeader.Of(fleet.Topology, fleet[5])?.Key);
+    }
+
+    [Fact]
+    public void A_leader_that_cannot_connect_gives_way_only_while_the_primary_works()
+    {
+        var fleet = PlacedFleet.Of("abcXY").From(4, 5).Learn();
+        fleet.Replication([4], channel => channel with { Receiver = ReplicationThreadState.Other });
+
+        var move = Assert.Single(FindDifferences(fleet), difference => difference.IsSafe());
+
+        Assert.Equal((TestFleet.Key(5), DifferenceKind.LostLeader), (move.Instance, move.Kind));
+        Assert.Equal(TestFleet.Key(4), StandbyLeader.Of(fleet.Dead(1).Topology, fleet[5])?.Key);
+    }
+
+    [Fact]
+    public void Check_names_the_servers_of_a_standby_site_that_start_acknowledging()
+    {
+        var fleet = PlacedFleet.Of("abcXY");
+        var setups = fleet.Ports.Select(port => new ServerSetup(TestFleet.Key(port))
+        {
+            Agent = new() { StartsAcknowledging = port != 4 },
+        });
+
+        var line = Assert.Single(StandbyStarts.Check(fleet.Topology, setups));
+
+        Assert.Contains($"{TestFleet.Key(5)}", line.Description, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Health;
+using Ham4Db.Core.Sites;
 using Ham4Db.Functions.Api.Agents;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
@@ -84,6 +85,7 @@ internal sealed class CheckEndpoints(
 
         var setups = await inspection.InspectAsync(topology, cancellationToken);
         lines.AddRange(await settings.CheckAsync(topology, setups, cancellationToken));
+        lines.AddRange(StandbyStarts.Check(topology, setups));
         var protection = StoredProtection.Of(view, global, topology, setups);
         lines.AddRange(
             LastDrill.Check(
