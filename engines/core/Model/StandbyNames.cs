@@ -64,14 +64,14 @@ public sealed partial record StandbyNames(string Method, int Count, IReadOnlyLis
     [GeneratedRegex(
         """^\s*(?<method>FIRST|ANY)?\s*(?<count>\d+)\s*\((?<list>.*)\)\s*$""",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.Singleline,
-        matchTimeoutMilliseconds: 100
+        matchTimeoutMilliseconds: 10_000
     )]
     private static partial Regex WithCount();
 
     [GeneratedRegex(
         """ "(?<quoted>(?:[^"]|"")*)" | [^\s,"]+ """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 100
+        matchTimeoutMilliseconds: 10_000
     )]
     private static partial Regex Name();
 }

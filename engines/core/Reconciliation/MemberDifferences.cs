@@ -231,6 +231,6 @@ internal static partial class MemberDifferences
         channel is { Receiver: ReplicationThreadState.Stopped, IsFailingToConnect: true }
         && LastAttempt().IsMatch(channel.ReceiverError);
 
-    [GeneratedRegex(@"attempt (?<count>\d+)/\k<count>\b", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 100)]
+    [GeneratedRegex(@"attempt (?<count>\d+)/\k<count>\b", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex LastAttempt();
 }

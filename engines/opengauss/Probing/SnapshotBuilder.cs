@@ -13,7 +13,7 @@ internal sealed class SnapshotBuilder(
     InstanceMemory memory
 )
 {
-    private static readonly TimeSpan PatternTimeout = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PatternTimeout = TimeSpan.FromSeconds(1);
 
     private readonly StandbyNames _waited = StandbyNames.Parse(instance.SynchronousStandbyNames);
     private readonly CommitRules _commits = new(instance.CommitSettings);

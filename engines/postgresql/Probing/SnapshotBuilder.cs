@@ -16,7 +16,7 @@ internal sealed class SnapshotBuilder(
     IReadOnlyList<string> commandLine
 )
 {
-    private static readonly TimeSpan PatternTimeout = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PatternTimeout = TimeSpan.FromSeconds(1);
 
     private readonly StandbyNames _waited = StandbyNames.Parse(facts.SynchronousStandbyNames);
 

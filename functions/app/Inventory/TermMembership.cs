@@ -38,6 +38,6 @@ public sealed partial class TermMembership(AgentTerms terms, FleetStore store)
     private static bool HasItsRole(InstanceSnapshot server, ClusterState copy) =>
         server.IsReadOnly || server.Key == copy.Term!.Key || server.Key == TermCopy.FindCandidate(copy);
 
-    [GeneratedRegex(@"\A[a-z]{1,16}-[0-9a-f]{10}\z", RegexOptions.None, matchTimeoutMilliseconds: 100)]
+    [GeneratedRegex(@"\A[a-z]{1,16}-[0-9a-f]{10}\z", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex GeneratedId();
 }
