@@ -6,6 +6,9 @@ namespace Ham4Db.Simulator.Faults;
 /// <summary>The loss of zones and sites, and what operators do with sites and drills.</summary>
 internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorActions operators)
 {
+    // No round draws this variant, because the operator ignores the manual, and only a busy primary gives itself away.
+    private const int MistakenPromotion = 60;
+
     private static readonly TimeSpan DrillPatience = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan TimeBetweenStarts = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan TimeToDecide = TimeSpan.FromSeconds(15);
@@ -63,6 +66,12 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
             site.Setup.SiteOf(Standbys[0].Number),
             World.Servers.Except(Standbys).Select(server => server.Host).ToList()
         );
+        if (blow.Fault.Variant == MistakenPromotion)
+        {
+            await HideFromManagersAsync(blow, lost, PromoteAsync);
+            return;
+        }
+
         if (blow.Fault.Variant % 4 == 3)
         {
             await StopBehindPartitionAsync(blow, lost, PromoteAsync);
@@ -83,6 +92,14 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
                 $"{Cluster}/promote-site?wait=20",
                 $$"""{"site":"{{standby}}","confirm":true}"""
             );
+    }
+
+    private async Task HideFromManagersAsync(Blow blow, List<Host> hosts, Func<Task> promoteAsync)
+    {
+        var cut = new Cut(hosts, site.Managers.ConvertAll(manager => manager.Host));
+        await blow.DuringAsync("only the managers lose the active site", () => World.Network.Cuts.Add(cut), () => { });
+        await promoteAsync();
+        World.Network.Cuts.Remove(cut);
     }
 
     // The manager at the standby site starts from a backup, so it has missed the last changes of the primary.
