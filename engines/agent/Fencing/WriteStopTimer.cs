@@ -32,6 +32,7 @@ internal sealed class WriteStopTimer(
     private readonly long _createdAt = time.GetTimestamp();
     private long _latestTicket = long.MinValue;
     private WriteStopRequest? _running;
+    private long _runningSince;
     private string _server = "";
     private string _expiredOrder = "";
     private bool _isReopening;
@@ -60,11 +61,32 @@ internal sealed class WriteStopTimer(
                 // An extension keeps the process of the first start, or it would hide a restart.
                 _server = _running?.Order == request.Order ? _server : process.Identify();
                 _running = request;
+                _runningSince = time.GetTimestamp();
                 _ = ExpireAsync(request, _server, lifetime.ApplicationStopping);
             }
 
             _latestTicket = request.Ticket;
             return new() { Ticket = request.Ticket };
+        }
+    }
+
+    /// <summary>Refuses a shutdown that has waited in a hung agent, because a manager may have reopened the server.</summary>
+    public void EnsureTimely(ActRequest request)
+    {
+        var isNewShutdown = request.Action == Protocol.Action.Demote && desk.Get(request.OperationId) is null;
+        lock (_lock)
+        {
+            if (
+                isNewShutdown
+                && _running is { } timer
+                && timer.Order == request.Order
+                && time.GetElapsedTime(_runningSince).TotalMilliseconds > timer.LimitMs
+            )
+            {
+                throw new RpcException(
+                    new(StatusCode.FailedPrecondition, "The request is late, or the agent has restarted.")
+                );
+            }
         }
     }
 

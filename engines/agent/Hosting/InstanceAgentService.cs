@@ -83,6 +83,7 @@ internal sealed class InstanceAgentService(
     {
         EnsureRightServer();
         var caller = context.GetHttpContext().Features.Get<Caller>()?.Name ?? "";
+        writeStop.EnsureTimely(request);
         return runner.ActAsync(request, caller, context.CancellationToken);
     }
 

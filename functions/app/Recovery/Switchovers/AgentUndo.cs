@@ -50,9 +50,10 @@ public sealed class AgentUndo(EngineRegistry engines, FleetStore store, Backgrou
         {
             order = await RequestOrderAsync(timer, switchover.Input, cancellationToken);
         }
-        catch (Exception exception) when (IsExpected(exception) && !areWritesStopped)
+        catch (Exception exception) when (IsExpected(exception) && !areWritesStopped && !switchover.ShutsDown)
         {
-            // An agent that cannot be reached must not prevent the switchover away from its host.
+            // An agent that cannot be reached must not prevent the switchover away from its host,
+            // unless the write stop itself needs that agent.
             await OutwaitEarlierTimerAsync(state, switchover.Plan.OldPrimary, cancellationToken);
             return null;
         }
