@@ -123,7 +123,9 @@ internal sealed class DrillFaults(
             await Task.Delay(Pause, time, stopping);
 
             // Managers that grant the lease again have given up their failover. A short one shows only in the epoch.
-            var isGivenUp = wasDisputed && lease.IsUndisputed;
+            // With a replica missing, they may not even begin one.
+            var lacksWitness = lease.Confirmations < lease.State.Witnesses.Count;
+            var isGivenUp = (wasDisputed || lacksWitness) && lease.IsUndisputed;
             wasDisputed |= !lease.IsUndisputed || term.ReadEpoch() > epoch;
             var isDue = isGivenUp || time.GetElapsedTime(started).TotalMilliseconds >= drill.DurationMilliseconds;
             var isIdle = desk.RunningId.Length == 0 && desk.Ended == ended;
