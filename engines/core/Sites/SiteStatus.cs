@@ -42,6 +42,18 @@ public sealed record SiteStatus(string Name, bool IsActive, InstanceKey? Leader,
         }
 
         var leader = StandbyLeader.Of(topology, member);
+
+        // A leader that is cut off has the most of its site until its replacement has connected.
+        if (
+            leader is not null
+            && topology.SourceOf(leader.Key) is { } source
+            && source.SharesSiteWith(leader)
+            && StandbyLeader.IsCutOff(topology, source)
+        )
+        {
+            leader = source;
+        }
+
         var seen = leader is { IsLastCheckValid: true } ? leader.Snapshot : null;
         return new(member.FindSite(), IsActive: false, leader?.Key, servers)
         {

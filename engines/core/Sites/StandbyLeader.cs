@@ -43,9 +43,12 @@ public static class StandbyLeader
         return !isHeard && !(isExpectedBack && replicas.Count > 0);
     }
 
-    /// <summary>Whether a server cannot connect to a primary that works. Another server of its site may be able to.</summary>
+    /// <summary>Whether a server receives nothing from a primary that works. Another server of its site might.</summary>
     public static bool IsCutOff(ClusterTopology topology, ClusterMember server) =>
-        server is { IsLastCheckValid: true, Snapshot.Replication.Receiver: ReplicationThreadState.Other }
+        server.IsLastCheckValid
+        && server
+            is { Snapshot.Replication.Receiver: ReplicationThreadState.Other }
+                or { IsReceiverStalled: true, Snapshot.Replication.IsRunning: true }
         && topology.Primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false } primary
         && topology.SourceOf(server.Key)?.Key == primary.Key;
 
