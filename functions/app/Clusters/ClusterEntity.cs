@@ -249,14 +249,13 @@ public sealed partial class ClusterEntity(
                 );
             }
 
-            if (demoted is not null && report.RulesOutLoss)
+            if (demoted is not null && SiteTransitions.FindProofOfNoLoss(state, demoted, report) is { } intact)
             {
-                state = await AmendAsync(state, demoted.RecoveryUid, r =>
-                    DemotionTransitions.RuleOutLoss(r, report.Key)
-                );
+                state = await AmendAsync(state, demoted.RecoveryUid, r => DemotionTransitions.RuleOutLoss(r, intact));
                 state = RecoveryGate.Reconsider(state, options);
             }
 
+            state = demoted is null ? state : SiteTransitions.PassOnProof(state, demoted, report);
             return DemotionTransitions.ReportRejoin(state, report);
         });
 

@@ -88,6 +88,8 @@ public sealed class SettledLossTests
     [InlineData("12 transactions", "9 transactions")]
     [InlineData("9 transactions", "12 transactions")]
     [InlineData("12 transactions", "At least 1 transaction")]
+    [InlineData("12568 bytes of WAL", "12 transactions")]
+    [InlineData("12 transactions", "12568 bytes of WAL")]
     public void The_largest_loss_counts_whichever_server_returns_last(string first, string last)
     {
         var report = new RejoinReport(Old, "It has diverged.", ErrantGtidSet: null);
@@ -96,5 +98,27 @@ public sealed class SettledLossTests
         corrected = DemotionTransitions.CorrectLoss(corrected, report with { Lost = last });
 
         Assert.Equal("12 transactions", corrected.Plan?.Loss.Correction);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_lost_site_proves_that_nothing_is_lost_only_when_all_of_its_data_has_returned(bool isRebuilt)
+    {
+        var primary = new DemotedInstance
+        {
+            Key = Old,
+            RecoveryUid = "failover",
+            LostItsSite = true,
+        };
+        var replica = primary.ExtendTo(Old with { Host = "db2" }) with { WasRebuildTried = isRebuilt };
+        var state = new ClusterState { Demoted = [primary, replica] };
+        var first = new RejoinReport(Old, "", "") { RulesOutLoss = true };
+        Assert.Null(SiteTransitions.FindProofOfNoLoss(state, primary, first));
+
+        state = DemotionTransitions.ReportRejoin(SiteTransitions.PassOnProof(state, primary, first), first);
+        var proof = SiteTransitions.FindProofOfNoLoss(state, Assert.Single(state.Demoted), new(replica.Key, "", ""));
+
+        Assert.Equal(isRebuilt ? null : Old, proof);
     }
 }

@@ -70,7 +70,7 @@ internal static class DemotionTransitions
         // The servers of a lost site return in any order, and a replica may have only a part of the loss.
         if (
             recovery.Plan is not { } plan
-            || (plan.Loss.Correction is { } known && CountOf(report.Lost) <= CountOf(known))
+            || (plan.Loss.Correction is { } known && Measure(report.Lost).CompareTo(Measure(known)) <= 0)
         )
         {
             return recovery;
@@ -190,8 +190,12 @@ internal static class DemotionTransitions
             ],
         };
 
-    private static long CountOf(string lost) =>
-        long.TryParse(lost.Split(' ')[0], CultureInfo.InvariantCulture, out var count) ? count : 0;
+    // A server whose transactions could not be counted reports bytes of WAL, or only that something is lost.
+    private static (bool IsCounted, long Amount) Measure(string lost) =>
+        lost.Split(' ') is [var number, var unit, ..]
+        && long.TryParse(number, CultureInfo.InvariantCulture, out var amount)
+            ? (unit.StartsWith("transaction", StringComparison.Ordinal), amount)
+            : default;
 
     // A decision is for what was shown: if it came to nothing, the next one is another.
     private static DemotedInstance Tried(DemotedInstance demoted, RejoinReport report) =>

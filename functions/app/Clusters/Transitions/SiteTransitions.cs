@@ -34,4 +34,43 @@ internal static class SiteTransitions
             .Select(member => primary.ExtendTo(member.Key));
         return state with { Demoted = [.. state.Demoted.UnionBy(others, demoted => demoted.Key)] };
     }
+
+    /// <summary>The former primary whose return rules out a loss with this report; null for none.</summary>
+    /// <remarks>At a lost site, that needs every server, because any of them may have succeeded the primary.</remarks>
+    public static InstanceKey? FindProofOfNoLoss(ClusterState state, DemotedInstance demoted, RejoinReport report)
+    {
+        var intact = report.RulesOutLoss ? report.Key : (InstanceKey?)null;
+        if (!demoted.LostItsSite)
+        {
+            return intact;
+        }
+
+        var isLast = state.Demoted.All(other => other.Key == demoted.Key || other.RecoveryUid != demoted.RecoveryUid);
+        return isLast && IsClean(demoted, report) ? demoted.IntactPrimary ?? intact : null;
+    }
+
+    /// <summary>Hands what a server has proven by its rejoin to the servers of its site that are still away.</summary>
+    public static ClusterState PassOnProof(ClusterState state, DemotedInstance demoted, RejoinReport report)
+    {
+        if (!demoted.LostItsSite || !report.HasRejoined())
+        {
+            return state;
+        }
+
+        var intact = demoted.IntactPrimary ?? (report.RulesOutLoss ? report.Key : null);
+        var proof = IsClean(demoted, report) ? intact : null;
+        return state with
+        {
+            Demoted =
+            [
+                .. state.Demoted.Select(other =>
+                    other.RecoveryUid == demoted.RecoveryUid ? other with { IntactPrimary = proof } : other
+                ),
+            ],
+        };
+    }
+
+    // A server whose data was replaced no longer shows what it had.
+    private static bool IsClean(DemotedInstance demoted, RejoinReport report) =>
+        report.HasRejoined() && demoted is { WasRebuildTried: false, ApprovalUid: "" };
 }

@@ -109,6 +109,9 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>An operator promoted a standby site in place of its own, and accepted the loss of what only it has.</summary>
     public bool LostItsSite { get; init; }
 
+    /// <summary>The primary of its lost site, once that has returned with nothing of its own; otherwise null.</summary>
+    public InstanceKey? IntactPrimary { get; init; }
+
     /// <summary>A protected cluster replaced it automatically, because it had returned with older data than its replicas.</summary>
     public bool WasStale { get; init; }
 

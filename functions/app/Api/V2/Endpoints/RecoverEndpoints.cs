@@ -2,11 +2,13 @@ using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Api.V2.OpenApi;
+using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Recovery.Switchovers;
 using Ham4Db.Functions.Services;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.State.Recovery;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -19,6 +21,7 @@ internal sealed class RecoverEndpoints(
     SiteChanges sites,
     OperationAnswers answers,
     FleetReader reader,
+    TopologyReader topologies,
     FleetLookup lookup,
     SwitchoverPreflight preflight
 ) : IEndpointGroup
@@ -90,7 +93,7 @@ internal sealed class RecoverEndpoints(
 
         return await StartAsync(
             cluster,
-            PreviewAsync,
+            (view, wanted) => PreviewPromotionAsync(view, wanted.Recovery!, cancellationToken),
             sites.PromoteAsync(cluster, body.Site, context.Caller(), cancellationToken),
             context,
             cancellationToken
@@ -160,6 +163,25 @@ internal sealed class RecoverEndpoints(
             recoveries.ForceAsync(cluster, candidate, context.Caller(), cancellationToken),
             context,
             cancellationToken
+        );
+    }
+
+    // The stored row of a replica that has received nothing for long is old, and so would not show what it lacks.
+    private async Task<RecoveryPlan> PreviewPromotionAsync(
+        ClusterView view,
+        RecoveryRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        var topology = await topologies.ProbeAsync(
+            request.ClusterId,
+            ProbeTimeouts.Patient,
+            request.Primary,
+            cancellationToken
+        );
+        return RecoveryPreview.Of(
+            new(view.Record, topology, view.State, view.Heartbeat, view.Options, view.Now),
+            request
         );
     }
 
