@@ -188,6 +188,17 @@ public sealed class PlacementTests
     }
 
     [Fact]
+    public void A_former_primary_that_is_being_rebuilt_does_not_outrank_a_site_of_one_server()
+    {
+        var fleet = PlacedFleet.Of("abcX");
+        fleet.Snapshot([4], s => s with { Replication = null, IsReadOnly = false });
+        fleet.Snapshot([1], s => s with { IsReadOnly = true });
+        fleet.Member([1], member => member with { IsRebuilding = true });
+
+        Assert.Equal(TestFleet.Key(4), fleet.Topology.Primary?.Key);
+    }
+
+    [Fact]
     public void A_leader_that_must_not_be_promoted_gives_way_to_a_server_that_may()
     {
         var fleet = PlacedFleet.Of("abcXY").From(4, 5).Learn().Rule(PromotionRule.MustNot, 4);

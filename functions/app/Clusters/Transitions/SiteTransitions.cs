@@ -1,4 +1,3 @@
-using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
