@@ -231,6 +231,10 @@ internal static partial class MemberDifferences
         channel is { Receiver: ReplicationThreadState.Stopped, IsFailingToConnect: true }
         && LastAttempt().IsMatch(channel.ReceiverError);
 
-    [GeneratedRegex(@"attempt (?<count>\d+)/\k<count>\b", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        @"attempt (?<count>\d+)/\k<count>\b",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex LastAttempt();
 }

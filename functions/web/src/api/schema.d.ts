@@ -754,6 +754,8 @@ export interface components {
             wasProtected?: boolean;
             /** @description An operator promoted a standby site in place of its own, and accepted the loss of what only it has. */
             lostItsSite?: boolean;
+            /** @description The primary of its lost site, once that has returned with nothing of its own; otherwise null. */
+            intactPrimary?: components["schemas"]["InstanceKey"] | null;
             /** @description A protected cluster replaced it automatically, because it had returned with older data than its replicas. */
             wasStale?: boolean;
             /** @description A rebuild was started. Outside a protected cluster, no automatic one follows. */
