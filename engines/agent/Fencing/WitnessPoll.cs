@@ -22,6 +22,10 @@ internal sealed class WitnessPoll(
 {
     private readonly Lazy<HttpClient> _client = new(() => CreateClient(clients, options.Fencing.Lease / 4));
     private readonly ConcurrentDictionary<string, long> _unconnected = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _silent = new(StringComparer.Ordinal);
+
+    /// <summary>Whether a replica's agent has just failed to respond.</summary>
+    public bool HasSilentReplica => _silent.Any(replica => time.GetElapsedTime(replica.Value) < options.Fencing.Lease);
 
     /// <summary>Whether a replica's agent has just said that its server tries in vain to connect.</summary>
     public bool HasUnconnectedReplica =>
@@ -94,6 +98,7 @@ internal sealed class WitnessPoll(
             )
         {
             // Silence confirms nothing. An agent of an earlier release answers with the cluster's name.
+            _silent[name] = askedAt;
         }
     }
 }

@@ -156,7 +156,8 @@ internal static class AgentHost
             .AddSingleton<IDataReplacement, MySqlReplacement>()
             .AddSingleton<IRestartMethod, MySqlRestart>()
             .AddSingleton<BackupRestore>()
-            .AddHostedService<ReplicaAdmission>();
+            .AddHostedService<ReplicaAdmission>()
+            .AddHostedService<DeadReplicaConnections>();
     }
 
     private static void AddWatchdogs(IServiceCollection services, FencingOptions fencing)

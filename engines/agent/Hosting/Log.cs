@@ -110,6 +110,16 @@ internal static partial class Log
     )]
     public static partial void ReplicaNotAdmitted(ILogger logger, string message);
 
+    [LoggerMessage(48, LogLevel.Information, "Connection {Id} was closed, because its replica is cut off.")]
+    public static partial void DeadConnectionClosed(ILogger logger, string id);
+
+    [LoggerMessage(
+        49,
+        LogLevel.Warning,
+        "The agent cannot close the connections of replicas that are cut off: {Message}"
+    )]
+    public static partial void DeadConnectionKept(ILogger logger, string message);
+
     [LoggerMessage(50, LogLevel.Error, "{Problem} The agent refuses all requests until that is corrected.")]
     public static partial void WrongServer(ILogger logger, string problem);
 

@@ -9,23 +9,8 @@ internal sealed record Listener(IPAddress Address, string Inode)
 {
     private const string Listening = "0A";
 
-    private static readonly string[] Tables = ["/proc/net/tcp", "/proc/net/tcp6"];
-
-    public static List<Listener> At(int port)
-    {
-        var suffix = $":{port.ToString("X4", CultureInfo.InvariantCulture)}";
-        return
-        [
-            .. Tables
-                .Where(File.Exists)
-                .SelectMany(File.ReadLines)
-                .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-                .Where(row =>
-                    row.Length > 9 && row[3] == Listening && row[1].EndsWith(suffix, StringComparison.Ordinal)
-                )
-                .Select(row => new Listener(ParseAddress(row[1].Split(':')[0]), row[9])),
-        ];
-    }
+    public static List<Listener> At(int port) =>
+        [.. TcpTable.Read(port, Listening).Select(row => new Listener(ParseAddress(row[1].Split(':')[0]), row[9]))];
 
     public bool Accepts(IPAddress address) => AdvertisedAddress.IsAny(Address) || Address.Equals(address);
 

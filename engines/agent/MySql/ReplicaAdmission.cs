@@ -53,7 +53,7 @@ internal sealed class ReplicaAdmission(
         }
         catch (ActionFailedException e)
         {
-            if (witnesses.HasUnconnectedReplica && _problem != e.Message)
+            if (witnesses.HasUnconnectedReplica && _problem != e.Message && server.IsRunning)
             {
                 Log.ReplicaNotAdmitted(logger, e.Message);
                 _problem = e.Message;
