@@ -9,6 +9,11 @@ public sealed class DrawingTests
         .. Enumerable.Range(0, 2000).Select(seed => RoundDrawer.Draw(seed)),
     ];
 
+    private static readonly IReadOnlyList<Round> Protected =
+    [
+        .. Enumerable.Range(0, 300).Select(seed => RoundDrawer.DrawProtected(seed)),
+    ];
+
     [Fact]
     public void A_seed_gives_the_same_round_each_time_and_a_file_keeps_it()
     {
@@ -35,7 +40,7 @@ public sealed class DrawingTests
         Assert.Equal(Enum.GetValues<LabEngine>(), Many.Select(round => round.Engine).Distinct().Order());
         Assert.Equal(
             Enum.GetValues<FaultKind>(),
-            Many.SelectMany(round => round.Faults).Select(fault => fault.Kind).Distinct().Order()
+            Many.Concat(Protected).SelectMany(round => round.Faults).Select(fault => fault.Kind).Distinct().Order()
         );
         Assert.Equal(
             Enum.GetValues<StrangerKind>(),

@@ -94,6 +94,12 @@ internal static class Isolation
         {
             await ServerBinaries.EnsureAsync(ServerFlavor.MySql, progress: null, CancellationToken.None);
         }
+        if (round.Settings.HasAgents && round.Engine != LabEngine.PostgreSql)
+        {
+            await MySqlAgent.UnpackProgramsAsync(
+                round.Engine == LabEngine.MySql ? ServerFlavor.MySql : ServerFlavor.MariaDb
+            );
+        }
         // Stores and neighbors are MariaDB.
         await ServerBinaries.EnsureAsync(ServerFlavor.MariaDb, progress: null, CancellationToken.None);
     }

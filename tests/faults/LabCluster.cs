@@ -39,6 +39,9 @@ internal sealed class LabCluster : IAsyncDisposable
     /// <summary>The server that has the primary role, whether or not it is up.</summary>
     public LabServer Primary => Fleet.Servers.Single(server => server.Host == Roles.Primary);
 
+    /// <summary>Whether every manager reports the cluster as protected.</summary>
+    public bool IsProtected => Watch.Now.Count(said => said.Lacks.Count == 0) == Round.Placement.Managers.Count;
+
     /// <summary>Whether a server has acknowledged a commit in the last second.</summary>
     public bool Commits(LabServer server) =>
         Clients.Acknowledged.Any(row => row.Server == server.Host && row.At > RunClock.Now - TimeSpan.FromSeconds(1));

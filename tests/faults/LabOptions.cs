@@ -12,7 +12,7 @@ namespace Ham4Db.Faults.Tests;
 internal sealed class LabOptions
 {
     public const string Usage =
-        "usage: ./bench.sh faults [--seed N] [--rounds M] [--parallel N] [--engine mariadb|mysql|postgresql] [--draw faults|switchovers|agents|handovers] [--stalls N] [--round FILE|FOLDER] [--managers N] [--stores shared|separate] [--keep FOLDER] [--service ham4db.dll]";
+        "usage: ./bench.sh faults [--seed N] [--rounds M] [--parallel N] [--engine mariadb|mysql|postgresql] [--draw faults|switchovers|agents|handovers|protected] [--stalls N] [--round FILE|FOLDER] [--managers N] [--stores shared|separate] [--keep FOLDER] [--service ham4db.dll]";
 
     private static readonly string[] Names =
     [
@@ -69,11 +69,19 @@ internal sealed class LabOptions
         LabEngine? engine = Word("--engine", "mariadb", "mysql", "postgresql") is { } name
             ? Enum.Parse<LabEngine>(name, ignoreCase: true)
             : null;
-        Func<long, LabEngine?, Round> draw = Word("--draw", "faults", "switchovers", "agents", "handovers") switch
+        Func<long, LabEngine?, Round> draw = Word(
+            "--draw",
+            "faults",
+            "switchovers",
+            "agents",
+            "handovers",
+            "protected"
+        ) switch
         {
             "switchovers" => RoundDrawer.DrawSwitchover,
             "agents" => RoundDrawer.DrawAgents,
             "handovers" => RoundDrawer.DrawHandover,
+            "protected" => RoundDrawer.DrawProtected,
             _ => RoundDrawer.Draw,
         };
         long seed = Number("--seed", 0, int.MaxValue) ?? 1;

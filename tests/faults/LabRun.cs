@@ -63,6 +63,10 @@ internal static class LabRun
         {
             throw new InvalidOperationException("The clients cannot commit before any fault.");
         }
+        if (round.IsProtected && !await Waits.ForAsync(() => clusters[0].IsProtected, Rules.Repair))
+        {
+            throw new InvalidOperationException("The cluster is not protected before any fault.");
+        }
         story.Tell("all servers are known, and clients write");
         await Task.Delay(QuietBefore);
         var background = new BackgroundWork(round, site.Fleets[0], clusters[0].Clients, story);

@@ -20,7 +20,7 @@ internal sealed class LabSite(LabNetwork network) : IAsyncDisposable
 
     public ManagerGroup Managers => _managers ?? throw new InvalidOperationException("The site has not started.");
 
-    public string Log => _managers?.ReadLog() ?? "";
+    public string Log => _managers?.ReadLog() + string.Concat(_fleets.Select(fleet => fleet.ReadAgentLogs()));
 
     /// <returns>Whether every manager has found every server.</returns>
     public async Task<bool> StartAsync(Round round)

@@ -55,6 +55,22 @@ public sealed class MySqlAgent : IAsyncDisposable
         return agent;
     }
 
+    /// <summary>Downloads the tools that the agent runs, unless they are cached, and returns the root directory of each.</summary>
+    public static async Task<IReadOnlyDictionary<string, string>> UnpackProgramsAsync(ServerFlavor flavor)
+    {
+        (string Program, string Package)[] tools = flavor.IsMariaDb
+            ? [("mariadb-backup", "mariadb-backup"), ("mbstream", "mariadb-backup"), ("mysqlbinlog", "mariadb-server")]
+            : [("mysqlbinlog", "mysql-server-core")];
+        Dictionary<string, string> roots = [];
+        foreach (var (program, package) in tools)
+        {
+            var (name, suite) = flavor.IsMariaDb ? (package, null) : ("mysql", "sid");
+            roots[program] = await ServiceProgram.UnpackAsync(name, package, suite, CancellationToken.None);
+        }
+
+        return roots;
+    }
+
     /// <summary>Sends SIGKILL to the agent.</summary>
     public void Kill()
     {
@@ -98,13 +114,8 @@ public sealed class MySqlAgent : IAsyncDisposable
     private static async Task InstallProgramsAsync(DatabaseServer server)
     {
         var bin = Directory.CreateDirectory(Path.Combine(server.Folder, "bin")).FullName;
-        (string Program, string Package)[] tools = server.Flavor.IsMariaDb
-            ? [("mariadb-backup", "mariadb-backup"), ("mbstream", "mariadb-backup"), ("mysqlbinlog", "mariadb-server")]
-            : [("mysqlbinlog", "mysql-server-core")];
-        foreach (var (program, package) in tools)
+        foreach (var (program, root) in await UnpackProgramsAsync(server.Flavor))
         {
-            var (name, suite) = server.Flavor.IsMariaDb ? (package, null) : ("mysql", "sid");
-            var root = await ServiceProgram.UnpackAsync(name, package, suite, CancellationToken.None);
             var libraries = new[] { $"{root}/usr/lib", $"{root}/lib" }
                 .Where(Directory.Exists)
                 .SelectMany(folder => Directory.GetDirectories(folder, "*-linux-gnu*"))

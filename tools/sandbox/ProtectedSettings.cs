@@ -17,7 +17,9 @@ public static class ProtectedSettings
 
     /// <summary>The value of <see cref="TopologyOptions.ExtraSettings"/>.</summary>
     public static Dictionary<int, IReadOnlyList<string>> Of(ServerFlavor flavor, TopologyLayout layout) =>
-        Enumerable
-            .Range(0, layout.SourceOf.Count)
-            .ToDictionary(index => index, _ => flavor.IsMariaDb ? Durable : [.. Durable, ClonePlugin]);
+        Enumerable.Range(0, layout.SourceOf.Count).ToDictionary(index => index, _ => Of(flavor));
+
+    /// <summary>The lines for one server.</summary>
+    public static IReadOnlyList<string> Of(ServerFlavor flavor) =>
+        flavor.IsMariaDb ? Durable : [.. Durable, ClonePlugin];
 }

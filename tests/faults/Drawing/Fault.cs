@@ -127,4 +127,7 @@ internal enum FaultKind
 
     /// <summary>A replica is left with an outdated replication password.</summary>
     ChangedAccount,
+
+    /// <summary>SIGKILL to a server's agent.</summary>
+    AgentKill,
 }

@@ -27,6 +27,34 @@ internal static class FaultDrawer
         return faults;
     }
 
+    /// <summary>Faults that all end, sometimes while an agent is down.</summary>
+    public static List<Fault> DrawProtected(Draws draws, Round round)
+    {
+        var faults = Draw(draws, round);
+
+        // With these, an operator takes the cluster out of the protected setup.
+        while (faults[0] is { Kind: FaultKind.SqlFailback } or { Drift: Drift.Clone })
+        {
+            faults = Draw(draws, round);
+        }
+
+        if (faults[0].Kind != FaultKind.ManagerRestore && draws.Chance(20))
+        {
+            var target = draws.Of((1, FaultTarget.Primary), (1, FaultTarget.Replica));
+            var agentKill = new Fault(FaultKind.AgentKill, target, draws.Below(2000), draws.Between(200, 12_000));
+            faults.Insert(draws.Below(faults.Count + 1), agentKill);
+        }
+
+        return faults.ConvertAll(fault =>
+            fault is { Kind: FaultKind.Kill or FaultKind.Hang or FaultKind.ClockStep, BackAfterMilliseconds: null }
+                ? fault with
+                {
+                    BackAfterMilliseconds = 30_000,
+                }
+                : fault
+        );
+    }
+
     /// <summary>A cut that usually separates the primary's side from all others, for long enough to replace it.</summary>
     public static Fault DrawLongCut(Draws draws, Round round)
     {

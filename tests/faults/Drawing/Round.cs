@@ -43,6 +43,9 @@ internal sealed record Round
     /// <summary>The faults wait until the primary holds a write lease, and no two writers are allowed.</summary>
     public bool ExpectsSelfFencing { get; init; }
 
+    /// <summary>The faults wait until the cluster is protected, and it must be protected again after the last one.</summary>
+    public bool IsProtected { get; init; }
+
     public bool Has(Trait trait) => Traits.Contains(trait);
 
     public bool Has(FaultKind kind) => Faults.Any(fault => fault.Kind == kind);

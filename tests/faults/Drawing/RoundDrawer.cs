@@ -106,6 +106,34 @@ internal static class RoundDrawer
         };
     }
 
+    /// <summary>A round in a protected cluster of three to five servers. Every fault ends, so the cluster must recover fully.</summary>
+    public static Round DrawProtected(long seed, LabEngine? only = null)
+    {
+        var draws = new Draws(~seed);
+        var round = Draw(seed, only);
+        IReadOnlyList<int> sourceOf = round.SourceOf.Count is >= 3 and <= 5 ? round.SourceOf : [-1, 0, 0];
+        var positioning = round.Settings.Positioning;
+        round = round with
+        {
+            SourceOf = sourceOf,
+            Settings = round.Settings with
+            {
+                Positioning = positioning == Positioning.FileAndPosition ? Positioning.Gtid : positioning,
+                Waiting = Waiting.OneReplica,
+                Syncing = Syncing.Everything,
+                FirstPrimaryStartsWritable = round.Engine == LabEngine.PostgreSql,
+                LossPolicy = "require",
+                BlockSeconds = 1,
+                HasAgents = true,
+            },
+            Placement = DrawPlacement(draws, sourceOf.Count) with { Neighbors = 0 },
+            Strangers = [],
+            ExpectsSelfFencing = true,
+            IsProtected = true,
+        };
+        return round with { Faults = FaultDrawer.DrawProtected(draws, round) };
+    }
+
     private static Placement DrawPlacement(Draws draws, int servers)
     {
         var sides = draws.Of((3, 2), (4, 3), (1, 4));

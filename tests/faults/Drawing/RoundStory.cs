@@ -69,6 +69,7 @@ internal static class RoundStory
             FaultKind.ManagerCutOff => $"{whom} is cut off from the manager and its clients",
             FaultKind.ReplicaCutOff => $"{whom} is cut off from one replica",
             FaultKind.ManagerKill => "the manager is killed",
+            FaultKind.AgentKill => $"the agent of {whom} is killed",
             FaultKind.Partition => $"side {string.Join(" and ", fault.Sides!)} is cut off ({fault.Mode})",
             FaultKind.Pause => $"{whom} is paused",
             FaultKind.Restart when fault.Drift != Drift.None => $"{whom} restarts with drift ({fault.Drift})",

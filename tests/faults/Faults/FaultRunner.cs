@@ -46,6 +46,12 @@ internal sealed class FaultRunner(LabCluster cluster, ManagerGroup managers, Lab
                     managers.Store.RestartAsync(readOnly: false)
                 );
                 break;
+            case FaultKind.ClockStep when fault.BackAfterMilliseconds is not null:
+                manager.Clock!.Step(fault.StepSeconds);
+                Begin(fault, new Strike(fault.Kind, manager.Host, RunClock.Now), () =>
+                    Task.Run(() => manager.Clock.Step(-fault.StepSeconds))
+                );
+                break;
             case FaultKind.ClockStep:
                 manager.Clock!.Step(fault.StepSeconds);
                 Log.Add(
@@ -64,6 +70,13 @@ internal sealed class FaultRunner(LabCluster cluster, ManagerGroup managers, Lab
                 Log.Add(
                     new Strike(fault.Kind, replica.Host, RunClock.Now) { BackAt = RunClock.Now },
                     RoundStory.Text(fault)
+                );
+                break;
+            case FaultKind.AgentKill:
+                var server = await FindAsync(fault.Target) ?? cluster.Primary;
+                cluster.Fleet.KillAgent(server);
+                Begin(fault, new Strike(fault.Kind, server.Host, RunClock.Now), () =>
+                    cluster.Fleet.RestartAgentAsync(server)
                 );
                 break;
             case FaultKind.SqlFailback:

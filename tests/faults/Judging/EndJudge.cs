@@ -20,6 +20,7 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
     public async Task<(RoundFacts Facts, List<Wrong> Wrongs)> JudgeAsync()
     {
         await RestAsync();
+        var isRepaired = !cluster.Round.IsProtected || await Waits.ForAsync(IsRepaired, Rules.Repair);
         foreach (var server in Fleet.Servers)
         {
             await server.NoticeRestartAsync();
@@ -31,6 +32,15 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
         await cluster.Clients.StopAsync();
         story.Tell($"the clients have stopped; {cluster.Clients.Acknowledged.Count} rows were acknowledged");
         List<Wrong> wrongs = [];
+        if (!isRepaired)
+        {
+            wrongs.Add(
+                new Wrong(
+                    WrongKind.NotRepaired,
+                    $"The cluster needs an operator: {string.Join(" | ", cluster.Watch.Now)}"
+                )
+            );
+        }
         if (commits)
         {
             wrongs.AddRange(FindWrongPrimary(primary));
@@ -115,6 +125,11 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
             );
     }
 
+    private bool IsRepaired() =>
+        IsAtRest()
+        && cluster.IsProtected
+        && Fleet.Servers.All(server => server == cluster.Primary || cluster.Roles.SourceOf(server.Host).Length > 0);
+
     // All faults are over, so a true reason for leaving a dead primary alone stays true.
     private bool IsHeldForGood()
     {
@@ -191,8 +206,7 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
             {
                 differing = Differences(primary, await ReadAllAsync());
                 // A problem that is shown only for a moment is no report.
-                return differing.Count == 0
-                    || (RunClock.Now - start > Rules.InFlight && differing.Keys.All(IsReported));
+                return differing.Count == 0 || (RunClock.Now - start > Rules.InFlight && differing.Keys.All(MayDiffer));
             },
             Rules.Rest
         );
@@ -201,7 +215,7 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
             story.Tell($"{server} differs from {primary.Host}: {how}");
         }
         return differing
-            .Where(server => !IsReported(server.Key))
+            .Where(server => !MayDiffer(server.Key))
             .Select(server => new Wrong(
                 WrongKind.SilentDifference,
                 $"{server.Key} differs from {primary.Host}, and no problem is shown for it: {server.Value}."
@@ -302,6 +316,8 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
                 .Select(server => new Wrong(WrongKind.SilentAbsence, $"{server} is gone, and nothing says so.")),
         ];
     }
+
+    private bool MayDiffer(string server) => !cluster.Round.IsProtected && IsReported(server);
 
     private bool IsReported(string server) => cluster.Watch.Now.Any(said => said.Troubled.Contains(server));
 }

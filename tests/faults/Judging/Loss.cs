@@ -32,6 +32,9 @@ internal sealed record Loss(Acknowledged Row, Settings Settings)
     /// <summary>The round had switchovers and no fault.</summary>
     public bool IsBySwitchover { get; init; }
 
+    /// <summary>The cluster was protected before the first fault.</summary>
+    public bool IsProtected { get; init; }
+
     public static Loss Of(Acknowledged row, RoundFacts facts)
     {
         var later = facts.Promotions.Where(promotion => promotion.At >= row.SentAt).ToList();
@@ -53,6 +56,7 @@ internal sealed record Loss(Acknowledged Row, Settings Settings)
         {
             IsByFormerPrimary = isByFormerPrimary,
             IsBySwitchover = facts.HasOnlySwitchovers,
+            IsProtected = facts.Round.IsProtected,
             IsSetBack = isSetBack,
             IsAfterRestart = isAfterRestart,
             OthersFailed = facts.Strikes.Any(strike =>

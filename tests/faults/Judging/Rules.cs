@@ -46,11 +46,15 @@ internal static class Rules
     /// <summary>How long a cluster may take to come to rest after the last fault, beyond the tolerance.</summary>
     public static readonly TimeSpan Rest = TimeSpan.FromSeconds(25);
 
+    /// <summary>How long a protected cluster may take to repair all members, which can include a rebuild.</summary>
+    public static readonly TimeSpan Repair = TimeSpan.FromSeconds(90);
+
     /// <summary>Whether the settings allow an acknowledged row to be missing. The first line that fits counts.</summary>
     /// <remarks>A loss that is allowed must still be reported; see <see cref="LossRules"/>.</remarks>
     public static readonly IReadOnlyList<LossRule> Losses =
     [
         new("a switchover loses nothing", loss => loss.IsBySwitchover, MayBeMissing: false),
+        new("the cluster is protected", loss => loss.IsProtected, MayBeMissing: false),
         new("the fault destroyed it, and nobody was promoted", loss => loss.IsSetBack, MayBeMissing: true),
         new("DataLossPolicy is require", loss => loss.Settings.LossPolicy == "require", MayBeMissing: false),
         new("a former primary acknowledged it", loss => loss.IsByFormerPrimary, MayBeMissing: true),

@@ -28,14 +28,19 @@ internal static class WriterRules
     // Self-fencing allows no overlap at all, whoever reaches whom.
     private static IEnumerable<Wrong> OfSelfFencing(RoundFacts facts, Promotion promotion)
     {
-        var late = facts.Acknowledged.Count(row =>
-            row.Server == promotion.From && row.SentAt > promotion.At && facts.PrimaryAt(row.At) != row.Server
-        );
-        if (late > 0)
+        var regained = facts.Promotions.FirstOrDefault(next => next.To == promotion.From && next.At > promotion.At);
+        var late = facts
+            .Acknowledged.Where(row =>
+                row.Server == promotion.From
+                && row.SentAt > promotion.At
+                && row.At < (regained?.NotBefore ?? Span.Never)
+            )
+            .ToList();
+        if (late.Count > 0)
         {
             yield return new Wrong(
                 WrongKind.TwoPrimaries,
-                $"{promotion.From} has an agent, and acknowledged {late} rows after {promotion.To} was promoted."
+                $"{promotion.From} has an agent, and acknowledged {late.Count} rows after {promotion.To} was promoted, the first at {late[0].At.TotalSeconds:0.000}."
             );
         }
     }

@@ -15,7 +15,8 @@ internal sealed record Wrong(WrongKind Kind, string Text)
             WrongKind.StaleDecision => Guarantee.G4,
             WrongKind.NoCommitAfterPromotion or WrongKind.FalseSuccess => Guarantee.G5,
             WrongKind.OverBudget or WrongKind.NeedlessRefusal => Guarantee.G6,
-            WrongKind.LongOutage or WrongKind.SilentDifference or WrongKind.SilentDrift => Guarantee.G7,
+            WrongKind.LongOutage or WrongKind.SilentDifference or WrongKind.SilentDrift or WrongKind.NotRepaired =>
+                Guarantee.G7,
             WrongKind.FalseHealth or WrongKind.WrongPrimary or WrongKind.SilentAbsence or WrongKind.NotFound =>
                 Guarantee.G8,
             _ => Guarantee.Lab,
@@ -108,6 +109,9 @@ internal enum WrongKind
 
     /// <summary>A server has other rows than the primary, and nobody is told.</summary>
     SilentDifference,
+
+    /// <summary>After the last fault, a protected cluster lacks writes, a member or its protection.</summary>
+    NotRepaired,
 
     /// <summary>The cluster was shown as healthy while no client could commit.</summary>
     FalseHealth,

@@ -54,6 +54,12 @@ internal sealed class ServiceProcess : IAsyncDisposable
             keys["RecoverNonWriteableMaster"] = settings.MakesPrimaryWritable;
             keys["InstancePollSeconds"] = settings.PollSeconds;
         }
+        if (round.IsProtected)
+        {
+            // These are the settings that "ham4db protect" leaves.
+            keys["DataLossPolicy"] = settings.LossPolicy;
+            keys.Remove("RecoveryPeriodBlockSeconds");
+        }
         File.WriteAllText(_configuration, JsonSerializer.Serialize(keys));
     }
 

@@ -22,6 +22,9 @@ internal sealed record Statement(
     /// <summary>The reasons of its verdict, as JSON.</summary>
     public string Verdict { get; init; } = "";
 
+    /// <summary>The codes of what the cluster lacks to be protected.</summary>
+    public IReadOnlyList<string> Lacks { get; init; } = [];
+
     /// <summary>It warns that a former primary may still accept writes.</summary>
     public bool WarnsOfUnfenced { get; init; }
 
@@ -48,6 +51,7 @@ internal sealed record Statement(
             IsHealthy = cluster.Child("health").Text("state") == "healthy" || showsNothing,
             Verdict = cluster.Child("health").Text("reasons"),
             WarnsOfUnfenced = cluster.Text("findings").Contains(UnfencedWords, StringComparison.Ordinal),
+            Lacks = [.. cluster.Child("protection").Items("lacks").Select(lack => lack.Text("code"))],
             Troubled = [.. TroubledOf(detail).Distinct().Order()],
             Diverged = [.. DivergedOf(detail).Distinct().Order()],
         };
@@ -65,6 +69,7 @@ internal sealed record Statement(
             .. Findings,
             Troubled.Count > 0 ? $"problems on {string.Join(' ', Troubled)}" : "",
             Diverged.Count > 0 ? $"diverged {string.Join(' ', Diverged)}" : "",
+            Lacks.Count > 0 ? $"lacks {string.Join(' ', Lacks)}" : "",
             .. Reasons.Select(reason => $"[{reason}]"),
         ];
         return string.Join("; ", parts.Where(part => part.Length > 0));

@@ -53,5 +53,17 @@ internal abstract class LabFleet : IAsyncDisposable
     /// <summary>What has to run beside the servers once the manager is there.</summary>
     public virtual Task StartAgentsAsync(IReadOnlyList<Uri> managers) => Task.CompletedTask;
 
+    public abstract void KillAgent(LabServer server);
+
+    public abstract Task RestartAgentAsync(LabServer server);
+
+    /// <summary>The agents' logs.</summary>
+    public string ReadAgentLogs() =>
+        string.Concat(
+            from server in Servers
+            from file in Directory.GetFiles(Path.Combine(server.DataFolder, ".."), "agent*.log")
+            select $"\n=== agent {server.Host} ===\n{File.ReadAllText(file)}"
+        );
+
     public abstract ValueTask DisposeAsync();
 }

@@ -81,6 +81,10 @@ internal sealed class MySqlLabFleet : LabFleet
         }
     }
 
+    public override void KillAgent(LabServer server) => _agents[server.Index].Kill();
+
+    public override Task RestartAgentAsync(LabServer server) => _agents[server.Index].RestartAsync();
+
     public override async ValueTask DisposeAsync()
     {
         foreach (var agent in _agents)
@@ -101,6 +105,11 @@ internal sealed class MySqlLabFleet : LabFleet
     protected override async Task PrepareAsync(Round round)
     {
         var primary = _topology.Primary;
+        if (round.IsProtected)
+        {
+            await primary.ExecuteAsync($"GRANT SELECT ON mysql.* TO {_topology.ManagerUser}");
+        }
+
         await primary.ExecuteAsync($"CREATE TABLE {Schema}{BulkTable} (id BIGINT PRIMARY KEY, filler TEXT NOT NULL)");
         // The one that everybody gets comes last, so that who has it has all that he is to have.
         foreach (var table in Tables.Reverse())

@@ -52,6 +52,10 @@ internal static class MySqlLabSettings
                     : ["binlog-transaction-compression=ON"]
             );
         }
+        if (round.IsProtected)
+        {
+            lines.AddRange(ProtectedSettings.Of(isMariaDb ? ServerFlavor.MariaDb : ServerFlavor.MySql));
+        }
         if (settings.HasJob)
         {
             lines.Add("event-scheduler=ON");

@@ -39,11 +39,11 @@ internal sealed class PostgreSqlLabFleet : LabFleet
 
     public static new async Task<PostgreSqlLabFleet> StartAsync(Round round, IReadOnlyList<NetworkHost> hosts)
     {
-        var direct = string.Join(
+        var acknowledgers = string.Join(
             ", ",
             round
                 .SourceOf.Select((source, index) => (source, index))
-                .Where(pair => pair.source == 0)
+                .Where(pair => round.IsProtected || pair.source == 0)
                 .Select(pair => $"n{pair.index + 1}")
         );
         return new PostgreSqlLabFleet(
@@ -51,7 +51,8 @@ internal sealed class PostgreSqlLabFleet : LabFleet
                 new PostgreSqlTopologyOptions
                 {
                     Layout = new TopologyLayout(round.SourceOf),
-                    SynchronousStandbyNames = round.Settings.Waiting == Waiting.Nobody ? "" : $"ANY 1 ({direct})",
+                    SynchronousStandbyNames =
+                        round.Settings.Waiting == Waiting.Nobody ? "" : $"ANY 1 ({acknowledgers})",
                     Hosts = hosts,
                     ExtraSettings = [.. SettingsOf(round)],
                 }
@@ -68,14 +69,17 @@ internal sealed class PostgreSqlLabFleet : LabFleet
         }
         foreach (var node in _topology.Nodes)
         {
-            _agents.Add(
-                await AgentExecutable.StartWithUsAsync(
-                    await NodeAgent.ConfigureAsync(_topology, node, managers),
-                    Path.Combine(node.Folder, "agent.log"),
-                    node.NetworkHost
-                )
-            );
+            await NodeAgent.ConfigureAsync(_topology, node, managers);
+            _agents.Add(await StartAgentAsync(node, "agent.log"));
         }
+    }
+
+    public override void KillAgent(LabServer server) => _agents[server.Index].Kill();
+
+    public override async Task RestartAgentAsync(LabServer server)
+    {
+        using var killed = _agents[server.Index];
+        _agents[server.Index] = await StartAgentAsync(_topology.Nodes[server.Index], "agent-restarted.log");
     }
 
     public override async ValueTask DisposeAsync()
@@ -129,8 +133,20 @@ internal sealed class PostgreSqlLabFleet : LabFleet
         }
     }
 
+    private static Task<Process> StartAgentAsync(PostgreSqlNode node, string log) =>
+        AgentExecutable.StartWithUsAsync(
+            Path.Combine(node.Folder, "agent.json"),
+            Path.Combine(node.Folder, log),
+            node.NetworkHost
+        );
+
     private static IEnumerable<string> SettingsOf(Round round)
     {
+        if (round.IsProtected)
+        {
+            yield return "fsync = on";
+            yield return "full_page_writes = on";
+        }
         if (round.Strangers.Any(stranger => stranger.Kind == StrangerKind.Subscribed))
         {
             yield return "wal_level = logical";
