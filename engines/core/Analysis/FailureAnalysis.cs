@@ -198,7 +198,8 @@ public static class FailureAnalysis
             IsSurplus = false,
             IsKnownDown = member.IsKnownDown,
             HasErrantReplica = replicas.Any(r =>
-                !IsDowntimed(r, now) && !string.IsNullOrEmpty(ErrantTransactions.Of(topology, r))
+                (!IsDowntimed(r, now) || r.Downtime?.Reason == Downtime.LostInRecovery)
+                && !string.IsNullOrEmpty(ErrantTransactions.Of(topology, r))
             ),
         };
     }

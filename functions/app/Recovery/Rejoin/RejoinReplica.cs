@@ -113,14 +113,7 @@ public sealed class RejoinReplica(
                 return $"{key} still belongs to {source}, and does not follow {primary}, because its applier has stopped with error {status.ApplierErrorNumber}: its unapplied relay log would be lost.";
             }
 
-            // The term says what a protected primary has at least, even if it has failed since its promotion.
-            var theirs = (await engines.For(primary).ProbeAsync(primary, Timeout, cancellationToken)).Snapshot
-                ?? (
-                    topology.Members.GetValueOrDefault(primary)
-                        is { HoldsProtectedTerm: true, IsLastCheckValid: false } lost
-                        ? lost.Snapshot
-                        : null
-                );
+            var theirs = await ReadPrimaryAsync(primary, topology, cancellationToken);
             if (theirs is null)
             {
                 return $"{primary} does not respond.";
@@ -147,7 +140,17 @@ public sealed class RejoinReplica(
                     )
                     ?.GtidSet
                 ?? "";
-            if (WhyNot(mine, theirs, topology, promotedAt) is { } reason)
+            var reason = WhyNot(mine, theirs, topology, promotedAt);
+            if (reason is null && key.Engine == DatabaseEngine.MySql && status.UsesGtid)
+            {
+                // The former primary can return at any moment, and send what its successor lacks.
+                await replica.ApplyAsync(session => session.StopReceiverAsync(cancellationToken), cancellationToken);
+                mine = await replica.Session.ProbeAsync(cancellationToken);
+                theirs = await ReadPrimaryAsync(primary, topology, cancellationToken) ?? theirs;
+                reason = WhyNot(mine, theirs, topology, promotedAt);
+            }
+
+            if (reason is not null)
             {
                 return $"{key} does not follow {primary}: {reason}.";
             }
@@ -172,6 +175,19 @@ public sealed class RejoinReplica(
         {
             return $"{key} does not follow {primary}: {exception.Message}";
         }
+    }
+
+    // The term says what a protected primary has at least, even if it has failed since its promotion.
+    private async Task<InstanceSnapshot?> ReadPrimaryAsync(
+        InstanceKey primary,
+        ClusterTopology topology,
+        CancellationToken cancellationToken
+    )
+    {
+        var outcome = await engines.For(primary).ProbeAsync(primary, Timeout, cancellationToken);
+        var known = topology.Members.GetValueOrDefault(primary);
+        return outcome.Snapshot
+            ?? (known is { HoldsProtectedTerm: true, IsLastCheckValid: false } ? known.Snapshot : null);
     }
 
     private async Task<bool> StreamsFromFormerPrimaryAsync(
@@ -240,7 +256,6 @@ public sealed class RejoinReplica(
         CancellationToken cancellationToken
     )
     {
-        await replica.StopReceiverAsync(cancellationToken);
         // MariaDB goes on from what is applied, and throws away what it has received when it starts: an applier that was stopped is not waited for.
         var isStopped =
             status is
