@@ -26,6 +26,7 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
         blow.Kind switch
         {
             FaultKind.LoseZone => LoseZoneAsync(blow),
+            FaultKind.IsolateStandbySite when blow.Fault.Variant % 5 == 4 => CutFollowersAsync(blow),
             FaultKind.IsolateStandbySite => IsolateAsync(blow),
             FaultKind.SwitchSite => operators.RequestAsync(
                 blow,
@@ -54,6 +55,17 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
         var cut = new Cut(inside, [.. World.Hosts.Except(inside)]);
         return blow.DuringAsync(
             "the standby site is isolated",
+            () => World.Network.Cuts.Add(cut),
+            () => World.Network.Cuts.Remove(cut)
+        );
+    }
+
+    private Task CutFollowersAsync(Blow blow)
+    {
+        var leader = Standbys.Find(server => server.WantedSource == Primary) ?? Standbys[0];
+        var cut = new Cut([leader.Host], [.. Standbys.Except([leader]).Select(server => server.Host)]);
+        return blow.DuringAsync(
+            $"{leader} is cut off from the rest of its site",
             () => World.Network.Cuts.Add(cut),
             () => World.Network.Cuts.Remove(cut)
         );

@@ -2,6 +2,7 @@ using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Sessions;
@@ -12,6 +13,7 @@ namespace Ham4Db.Functions.Recovery.Switchovers;
 public sealed class SwitchoverCatchUp(
     EngineRegistry engines,
     AccessChecks access,
+    TopologyReader reader,
     Ham4DbOptions options,
     TimeProvider time
 )
@@ -94,6 +96,8 @@ public sealed class SwitchoverCatchUp(
             await CatchUpAsync(switchover, old, cancellationToken);
             await switchover.Siblings.MoveAheadAsync(() => CatchUpAsync(switchover, old, cancellationToken));
         }
+
+        await new StayingAcknowledgers(engines, reader, time).EnsureAsync(switchover, cancellationToken);
 
         // A backup or a long write may have begun since the preflight: a webhook's approval can take minutes.
         var locked = await access.CheckCommitLockAsync(switchover.Candidate.Key, cancellationToken);
