@@ -7,7 +7,7 @@ namespace Ham4Db.Functions.Recovery.Replicas;
 /// <summary>Points the replicas of a plan at the new primary, those of a stage in parallel.</summary>
 public sealed class RepointReplicas(ReplicaMover mover, LostReplicaDetacher detacher)
 {
-    /// <summary>Runs the activity, and detaches those that are left behind. Run twice, it points them there again.</summary>
+    /// <summary>Runs the activity, and detaches those that are left behind. It can run twice.</summary>
     [Function(DurableNames.RepointReplicas)]
     public async Task<RepointResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
