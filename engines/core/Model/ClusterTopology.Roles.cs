@@ -99,6 +99,7 @@ public sealed partial class ClusterTopology
             // A former primary that has just got its copy is no longer demoted, and its old replicas may still name it.
             .ThenBy(c => c.Member is { IsRebuilding: true, HoldsTerm: false, Snapshot.IsReadOnly: true })
             .ThenBy(c => c.Member.IsDemoted)
+            .ThenBy(c => IsOutrankedByTerm(c.Member))
             .ThenBy(c => c.Member.Snapshot.Replication?.IsDetached == true)
             .ThenBy(c => c.Below == 0)
             .ThenBy(c => c.Member.Snapshot.IsReadOnly)
@@ -107,6 +108,11 @@ public sealed partial class ClusterTopology
             .ThenBy(c => c.Member.Key)
             .Select(c => c.Member)
             .FirstOrDefault();
+
+    // Only a server that accepts writes can be an operator's choice. A read-only one with replicas was restored with them.
+    bool IsOutrankedByTerm(ClusterMember member) =>
+        member is { HoldsTerm: false, IsDemoted: false, Snapshot.IsReadOnly: true }
+        && Members.Values.Any(other => other is { HoldsProtectedTerm: true, IsDemoted: false } && IsPrimary(other.Key));
 
     bool ReplicatesFromNobody(ClusterMember member) =>
         member.Snapshot.Replication is not { } status

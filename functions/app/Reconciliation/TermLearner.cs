@@ -55,7 +55,7 @@ internal static class TermLearner
         return topology
             .Members.Values.Where(member => IsClosedStray(member) || IsRestoredPrimary(member))
             .Where(member => member is { IsLastCheckValid: true, InMaintenance: false, Downtime: null })
-            .Where(member => Departures.IsAlone(topology, member) && term.Precedes(member));
+            .Where(member => !member.IsDemoted && member.Key != term.Key && term.Precedes(member));
 
         static bool IsClosedStray(ClusterMember member) =>
             member is { HasDeparted: false } and ({ RestartedReadOnly: true } or { RestartedWithoutSource: true });
@@ -63,6 +63,7 @@ internal static class TermLearner
         // This observation takes any writable server for departed, so the stored state decides.
         bool IsRestoredPrimary(ClusterMember member) =>
             state.Desired.Find(member.Key) is not { HasDeparted: true }
+            && Departures.IsAlone(topology, member)
             && OlderState.IsOnAbandonedTimeline(member.Snapshot, primary, leftAt);
     }
 
