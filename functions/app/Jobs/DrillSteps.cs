@@ -176,7 +176,9 @@ internal sealed class DrillSteps(
             return job;
         }
 
-        var outage = (long)(failover.EndedAt!.Value - drill.StruckAt).TotalMilliseconds;
+        var view = await checks.ProbeAsync(job.ClusterId, cancellationToken);
+        var steps = await store.Steps.ListAsync(failover.Uid, cancellationToken);
+        var outage = (long)(DrillOutage.FindEnd(failover, steps, view.Topology) - drill.StruckAt).TotalMilliseconds;
         return job with
         {
             Drill = drill with
