@@ -93,7 +93,7 @@ internal sealed class RecoverEndpoints(
 
         return await StartAsync(
             cluster,
-            (view, wanted) => PreviewPromotionAsync(view, wanted.Recovery!, cancellationToken),
+            (view, wanted) => PreviewAsync(view, wanted.Recovery!, cancellationToken),
             sites.PromoteAsync(cluster, body.Site, context.Caller(), cancellationToken),
             context,
             cancellationToken
@@ -119,7 +119,7 @@ internal sealed class RecoverEndpoints(
         }
         return await StartAsync(
             cluster,
-            PreviewAsync,
+            (view, wanted) => PreviewAsync(view, wanted.Recovery!, cancellationToken),
             recoveries.RecoverAsync(failed, candidate, context.Caller(), cancellationToken),
             context,
             cancellationToken
@@ -159,7 +159,7 @@ internal sealed class RecoverEndpoints(
         var candidate = await KeyAsync(body.Candidate, context, cancellationToken);
         return await StartAsync(
             cluster,
-            PreviewAsync,
+            (view, wanted) => PreviewAsync(view, wanted.Recovery!, cancellationToken),
             recoveries.ForceAsync(cluster, candidate, context.Caller(), cancellationToken),
             context,
             cancellationToken
@@ -167,12 +167,17 @@ internal sealed class RecoverEndpoints(
     }
 
     // The stored row of a replica that has received nothing for long is old, and so would not show what it lacks.
-    private async Task<RecoveryPlan> PreviewPromotionAsync(
+    private async Task<RecoveryPlan> PreviewAsync(
         ClusterView view,
         RecoveryRequest request,
         CancellationToken cancellationToken
     )
     {
+        if (request.Kind != RecoveryKind.DeadPrimary)
+        {
+            return RecoveryPreview.Of(view, request);
+        }
+
         var topology = await topologies.ProbeAsync(
             request.ClusterId,
             ProbeTimeouts.Patient,
@@ -184,9 +189,6 @@ internal sealed class RecoverEndpoints(
             request
         );
     }
-
-    private static Task<RecoveryPlan> PreviewAsync(ClusterView view, AcceptedOperation wanted) =>
-        Task.FromResult(RecoveryPreview.Of(view, wanted.Recovery!));
 
     private async Task<IResult> StartAsync(
         ClusterRecord cluster,
