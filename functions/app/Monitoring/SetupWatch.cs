@@ -62,7 +62,8 @@ public sealed class SetupWatch(
         }
 
         var interval = last.Setup.Agent is { IsLoggedIn: true } ? Interval : RetryInterval;
-        return time.GetElapsedTime(last.At) >= interval || last.Placement != member.Placement;
+        var hasReturned = member.IsLastCheckValid && !last.WasReachable;
+        return time.GetElapsedTime(last.At) >= interval || hasReturned || last.Placement != member.Placement;
     }
 
     private async Task InspectAsync(ClusterTopology topology, ClusterMember member, CancellationToken cancellationToken)
@@ -80,9 +81,15 @@ public sealed class SetupWatch(
         finally
         {
             // Whatever went wrong, an older result is no longer evidence.
-            _results[member.Key] = new(setup, member.Restarts, member.Placement, time.GetTimestamp());
+            _results[member.Key] = new(
+                setup,
+                member.Restarts,
+                member.IsLastCheckValid,
+                member.Placement,
+                time.GetTimestamp()
+            );
         }
     }
 
-    private sealed record Result(ServerSetup Setup, int Restarts, Placement? Placement, long At);
+    private sealed record Result(ServerSetup Setup, int Restarts, bool WasReachable, Placement? Placement, long At);
 }
