@@ -15,6 +15,9 @@ public sealed record DesiredMember : StoredRecord
     /// <summary>A recovery, or a restart in a protected cluster, stopped its replication, and it has not been seen started since.</summary>
     public bool WasInterrupted { get; init; }
 
+    /// <summary>The primary whose commits it must not acknowledge, and was seen not to; null for none.</summary>
+    public InstanceKey? ExcludedBy { get; init; }
+
     /// <summary>It stopped replicating and became writable while the primary kept working.</summary>
     public bool HasDeparted { get; init; }
 

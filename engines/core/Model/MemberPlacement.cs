@@ -37,6 +37,10 @@ public static class MemberPlacement
             && (isElsewhere || !placement.AcrossZones);
     }
 
+    /// <summary>Whether it must not acknowledge a source's commits, and did not at its last probe.</summary>
+    public static bool IsExcludedBy(this ClusterMember replica, ClusterMember source) =>
+        replica.Snapshot.SemiSync is { ReplicaEnabled: false, ReplicaActive: false } && !replica.MayAcknowledge(source);
+
     /// <summary>
     /// The semi-synchronous replica setting that it needs before it connects to a source. Null if it keeps its own, and
     /// on the engines whose primary chooses the acknowledgers.

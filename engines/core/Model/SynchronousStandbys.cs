@@ -20,7 +20,8 @@ public static class SynchronousStandbys
 
     private static ClusterMember Mark(ClusterMember member, InstanceSnapshot? source)
     {
-        if (source is null || !IsSynchronous(source))
+        // The name of a standby that was never seen is unknown.
+        if (member.IsUnseen || source is null || !IsSynchronous(source))
         {
             return member;
         }

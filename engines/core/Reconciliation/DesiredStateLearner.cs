@@ -163,6 +163,7 @@ public static class DesiredStateLearner
                     Source = null,
                     FormerSource = null,
                     WasInterrupted = false,
+                    ExcludedBy = null,
                 };
         }
 
@@ -185,6 +186,7 @@ public static class DesiredStateLearner
             FormerSource = isOnFormerPrimary ? source : null,
             WasInterrupted =
                 isOwedStart && !(member.IsLastCheckValid && MemberDifferences.HasResumed(member.Key, channel)),
+            ExcludedBy = source == topology.Primary!.Key && member.IsExcludedBy(topology.Primary) ? source : null,
             Channel = channel.Channel,
             WaitsForReplicas = entry.WaitsForReplicas && mayWait,
             // The placement overrides the replica's own setting, which comes back when the rules are removed.

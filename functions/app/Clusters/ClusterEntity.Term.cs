@@ -19,7 +19,7 @@ public sealed partial class ClusterEntity
             isAdopted = TermCopy.IsNewer(copy, state) || TermCopy.Supersedes(copy, state);
             if (!isAdopted)
             {
-                return state;
+                return AdoptionTransitions.KeepRules(state, copy);
             }
 
             // The resumed recovery reads its timeline, which was lost together with the decisions.

@@ -145,7 +145,7 @@ internal static class TermView
         return primary with { SemiSync = semiSync };
     }
 
-    // A new store knows a dead primary only from the agents' term, so every other member of that term must respond.
+    // A new store knows a dead primary only from the agents' term, so every possible acknowledger must respond.
     private static bool HasEveryWitness(InstanceKey primary, List<ClusterMember> members, ClusterState state)
     {
         if (
@@ -158,7 +158,8 @@ internal static class TermView
 
         var replicas = members.FindAll(member => member is { IsLastCheckValid: true, Snapshot.IsReplica: true });
         var areAllSeen = state
-            .Desired.Members.Select(entry => entry.Key)
+            .Desired.Members.Where(entry => entry.ExcludedBy != primary)
+            .Select(entry => entry.Key)
             .Where(key => key != primary && state.FindSite(key) == state.FindSite(primary))
             .Except(state.Demoted.Select(demoted => demoted.Key))
             .All(key => replicas.Exists(replica => replica.Key == key));

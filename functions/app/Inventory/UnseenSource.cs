@@ -73,8 +73,8 @@ public static class UnseenSource
             IsExpected = true,
         };
 
-    /// <summary>An unseen member that the term names as a replica. It accepts no writes, and may have acknowledged commits.</summary>
-    public static ClusterMember AsReplicaOf(this ClusterMember unseen, InstanceKey primary) =>
+    /// <summary>An unseen member that the term names as a replica. It accepts no writes.</summary>
+    public static ClusterMember AsReplicaOf(this ClusterMember unseen, InstanceKey primary, bool mayAcknowledge) =>
         unseen with
         {
             Snapshot = unseen.Snapshot with
@@ -89,8 +89,8 @@ public static class UnseenSource
                 SemiSync = new()
                 {
                     IsAvailable = true,
-                    ReplicaEnabled = true,
-                    ReplicaActive = true,
+                    ReplicaEnabled = mayAcknowledge,
+                    ReplicaActive = mayAcknowledge,
                 },
             },
         };

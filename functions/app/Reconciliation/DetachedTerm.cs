@@ -26,11 +26,11 @@ public sealed class DetachedTerm(
     private bool IsRecovering =>
         cluster.State is { ActiveRecovery: not null, Work: { } work } && work.Manager == managers.Name;
 
-    /// <summary>Whether another manager has given a server a term that this manager has yet to adopt.</summary>
+    /// <summary>Whether a server has a term that this manager has yet to adopt, from another manager or from before a restore.</summary>
     public async Task<bool> HasNewerTermAsync(InstanceKey key)
     {
         var state = cluster.State;
-        if (store.Shared is null || state.Term is not { IsProtected: true } known)
+        if (state.Term is not { IsProtected: true } known)
         {
             return false;
         }

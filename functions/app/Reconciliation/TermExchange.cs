@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Clusters.Transitions;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.State.Clusters;
@@ -83,6 +84,12 @@ public sealed class TermExchange(
         if (newest is { } copy && TermCopy.IsNewer(copy, cluster.State))
         {
             await AdoptAsync(copy, client, cancellationToken);
+            return true;
+        }
+
+        if (newest is not null && AdoptionTransitions.LacksRules(cluster.State, newest))
+        {
+            await StoreAsync(newest, client, cancellationToken);
             return true;
         }
 
@@ -180,12 +187,19 @@ public sealed class TermExchange(
                 && copy.FindSite(key) == copy.FindSite(copy.Term!.Key)
             )
             {
-                unseen = unseen.AsReplicaOf(copy.Term!.Key);
+                unseen = unseen.AsReplicaOf(
+                    copy.Term!.Key,
+                    mayAcknowledge: copy.Desired.Find(key)?.ExcludedBy != copy.Term.Key
+                );
             }
             await discovery.ExpectAsync(cluster.Id, unseen, server => Belongs(server, copy), cancellationToken);
         }
 
-        await CallClusterEntity.CallAsync<bool>(
+        await StoreAsync(copy, client, cancellationToken);
+    }
+
+    private Task<bool> StoreAsync(ClusterState copy, DurableTaskClient client, CancellationToken cancellationToken) =>
+        CallClusterEntity.CallAsync<bool>(
             store,
             client,
             cluster.Id,
@@ -193,7 +207,6 @@ public sealed class TermExchange(
             copy,
             cancellationToken
         );
-    }
 
     // A server that accepts writes elsewhere is in use as a cluster of its own, unless the recovery has promoted it.
     private static bool Belongs(InstanceSnapshot server, ClusterState copy) =>

@@ -53,6 +53,31 @@ internal static class AdoptionTransitions
             };
     }
 
+    /// <summary>Whether a store has overtaken the agents' protected term without ever having learned it.</summary>
+    public static bool LacksRules(ClusterState state, ClusterState copy) =>
+        state.TermRevision == 0 && copy.Term is { IsProtected: true };
+
+    /// <summary>Gives such a store the placement and the durability, unless an operator has set new ones.</summary>
+    public static ClusterState KeepRules(ClusterState state, ClusterState copy)
+    {
+        if (!LacksRules(state, copy))
+        {
+            return state;
+        }
+
+        var (own, kept) = (state.Desired.Durability, copy.Desired.Durability);
+        return state with
+        {
+            TermRevision = copy.TermRevision + 1,
+            Desired = state.Desired with
+            {
+                Revision = state.Desired.Revision + 1,
+                Placement = state.Desired.Placement ?? copy.Desired.Placement,
+                Durability = own.IsChosen || own.Acknowledgers >= kept.Acknowledgers ? own : kept,
+            },
+        };
+    }
+
     /// <summary>The changes that a recovery in doubt may have begun, each with an unknown outcome.</summary>
     public static IEnumerable<RecoveryStepRecord> PresumeSteps(ClusterState state, DateTimeOffset now) =>
         state.FindUnsettled()?.Recovery is { Plan: { } plan } recovery ? PresumeSteps(recovery.Uid, plan, now) : [];

@@ -60,9 +60,7 @@ internal sealed class StoppedReceivers
     // Only a protected cluster ensures that a restart does not make such a replica acknowledge.
     private static bool NeverAcknowledges(ClusterTopology topology, InstanceKey key, InstanceKey old) =>
         topology.Members.GetValueOrDefault(old) is { HoldsProtectedTerm: true } primary
-        && topology.Members.GetValueOrDefault(key)
-            is { Snapshot.SemiSync: { ReplicaEnabled: false, ReplicaActive: false } } replica
-        && !replica.MayAcknowledge(primary);
+        && topology.Members.GetValueOrDefault(key)?.IsExcludedBy(primary) == true;
 
     private static bool IsStopped(ClusterMember? replica) =>
         replica is { IsLastCheckValid: true, Snapshot.Replication.Receiver: ReplicationThreadState.Stopped };

@@ -17,11 +17,7 @@ public static class TermCopy
             {
                 Durability = DurabilityOf(state),
                 Placement = state.Desired.Placement,
-                Members =
-                [
-                    .. MembersOf(state)
-                        .Select(key => new DesiredMember { Key = key, WasInterrupted = IsInterrupted(state, key) }),
-                ],
+                Members = EntriesOf(state),
             },
             TermRevision = state.TermRevision,
             Demoted = state.Demoted,
@@ -119,8 +115,7 @@ public static class TermCopy
             && FindChange(before) == FindChange(after)
             && DurabilityOf(before) == DurabilityOf(after)
             && before.Desired.Placement == after.Desired.Placement
-            && MembersOf(before).SequenceEqual(MembersOf(after))
-            && MembersOf(after).TrueForAll(key => IsInterrupted(before, key) == IsInterrupted(after, key))
+            && EntriesOf(before).SequenceEqual(EntriesOf(after))
             && before
                 .Demoted.Select(demoted => demoted.Key)
                 .SequenceEqual(after.Demoted.Select(demoted => demoted.Key));
@@ -128,8 +123,9 @@ public static class TermCopy
     }
 
     // Any number of later recoveries cannot make up for a promotion that their manager has missed.
-    private static (long Promotion, (long, long) Version) RankOf(ClusterState state) =>
-        (PromotionOf(state), VersionOf(state));
+    // A new store's failed recoveries raise its epoch too, but have decided nothing.
+    private static (long Promotion, bool HasDecided, (long, long) Version) RankOf(ClusterState state) =>
+        (PromotionOf(state), state.TermRevision > 0 || FindOpenChange(state) is not null, VersionOf(state));
 
     // The manager that ran the change has undone it, and the decisions still have it as running or in doubt.
     private static bool HasEnded(ClusterState copy, ClusterState state) =>
@@ -172,9 +168,15 @@ public static class TermCopy
                 .Order(),
         ];
 
-    // Without this, a new store would take a replica that a recovery has stopped for an operator's choice.
-    private static bool IsInterrupted(ClusterState state, InstanceKey key) =>
-        state.Desired.Find(key) is { WasInterrupted: true };
+    private static List<DesiredMember> EntriesOf(ClusterState state) =>
+        MembersOf(state)
+            .ConvertAll(key => new DesiredMember
+            {
+                Key = key,
+                // Without this, a new store would take a replica that a recovery has stopped for an operator's choice.
+                WasInterrupted = state.Desired.Find(key) is { WasInterrupted: true },
+                ExcludedBy = state.Desired.Find(key)?.ExcludedBy,
+            });
 
     // Restarts are counted by each store.
     private static DesiredDurability DurabilityOf(ClusterState state) =>

@@ -797,6 +797,8 @@ export interface components {
             formerSource?: components["schemas"]["InstanceKey"] | null;
             /** @description A recovery, or a restart in a protected cluster, stopped its replication, and it has not been seen started since. */
             wasInterrupted?: boolean;
+            /** @description The primary whose commits it must not acknowledge, and was seen not to; null for none. */
+            excludedBy?: components["schemas"]["InstanceKey"] | null;
             /** @description It stopped replicating and became writable while the primary kept working. */
             hasDeparted?: boolean;
             /** @description It has lost the primary's role, and has not been seen as a replica since. */
