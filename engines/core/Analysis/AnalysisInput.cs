@@ -39,6 +39,9 @@ sealed record AnalysisInput
 
     /// <summary>It has answered some questions and not others for longer than a busy moment lasts.</summary>
     public required bool IsPartialForLong { get; init; }
+
+    /// <summary>It is a protected MySQL or MariaDB primary with a full disk, and its replicas could commit without it.</summary>
+    public required bool IsAloneOutOfSpace { get; init; }
     public required int Depth { get; init; }
 
     /// <summary>The binary log has stood still for so long that waiting commits are more than a hypothesis.</summary>

@@ -59,6 +59,13 @@ static class DecisionTable
             RecoverPrimary
         ),
         new(
+            UnreachablePrimary,
+            "UnreachableMaster",
+            i => i.IsPrimary && i.Lost && i.IsPartialForLong && i.IsAloneOutOfSpace,
+            "The primary's commits wait, because its disk has filled up. Its replicas have space.",
+            RecoverPrimary
+        ),
+        new(
             DeadPrimaryWithoutReplicas,
             "DeadMasterWithoutReplicas",
             i => i.IsPrimary && i.Lost && i.Replicas == 0,

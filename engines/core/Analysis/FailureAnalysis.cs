@@ -152,6 +152,13 @@ public static class FailureAnalysis
                 .Take(3),
         ];
 
+    // Replicas often fill up together with their primary, and a failover would then end reads too.
+    static bool IsAloneOutOfSpace(ClusterTopology topology, ClusterMember member) =>
+        member is { HasFullDisk: true, HoldsProtectedTerm: true, Key.Engine: DatabaseEngine.MySql }
+        && topology.LocalReplicasOf(member.Key) is var replicas
+        && !replicas.Any(replica => replica.HasFullDisk)
+        && replicas.Count(replica => replica.IsLastCheckValid) > topology.Desired.Durability.Acknowledgers;
+
     static AnalysisInput Observe(
         ClusterTopology topology,
         ClusterMember member,
@@ -182,6 +189,7 @@ public static class FailureAnalysis
             Seen = member.IsLastCheckValid && member.Snapshot.Condition?.State != ServerState.Fenced,
             Partial = member.IsLastCheckPartial,
             IsPartialForLong = member.IsLastCheckPartial && member.LastChecked - member.Snapshot.SeenAt >= BusyMoment,
+            IsAloneOutOfSpace = IsAloneOutOfSpace(topology, member),
             Depth = topology.DepthOf(member.Key),
             IsBinlogStuck =
                 member.BinlogPositionUnchangedSince is { } since

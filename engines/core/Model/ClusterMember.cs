@@ -132,6 +132,12 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>It answers on open connections, and the periodic check could not open a new one.</summary>
     public bool RefusesNewConnections { get; init; }
 
+    /// <summary>Its agent has found a disk without space, and no probe has succeeded since space was freed.</summary>
+    public bool HasFullDisk { get; init; }
+
+    /// <summary>How long it has answered every probe only in part.</summary>
+    public TimeSpan StuckFor { get; init; }
+
     /// <summary>It has received nothing for some time, although its source has kept writing.</summary>
     public bool IsReceiverStalled { get; init; }
 

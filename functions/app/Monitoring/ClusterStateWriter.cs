@@ -103,6 +103,12 @@ public sealed class ClusterStateWriter(
     // Where each write is paid for one in a while must do; a round earlier rather than later.
     private async Task WriteHeartbeatAsync(CancellationToken cancellationToken)
     {
+        // A busy manager discards its first probes, and must not vouch for the rows that it has only loaded.
+        if (cluster.Instances.Values.All(instance => instance is { WasProbed: false, Failures: 0 }))
+        {
+            return;
+        }
+
         var interval = store.HeartbeatInterval;
         // By what no change of the clock moves.
         if (

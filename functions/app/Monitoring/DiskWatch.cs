@@ -4,13 +4,17 @@ using Ham4Db.Core.Ports;
 
 namespace Ham4Db.Functions.Monitoring;
 
-/// <summary>Asks the agents of a cluster for free disk space from time to time. The results feed the health verdict.</summary>
+/// <summary>Asks the agents of a cluster for free disk space from time to time. The results feed the verdict and the analysis.</summary>
 public sealed class DiskWatch(EngineRegistry engines, TimeProvider time)
 {
+    // A file system refuses writes shortly before its last block.
+    private const long LeastFreeBytes = 1 << 20;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<(InstanceKey Server, string Path), DiskTrend> _trends = new();
     private readonly ConcurrentDictionary<InstanceKey, List<CheckLine>> _findings = new();
+    private readonly ConcurrentDictionary<InstanceKey, bool> _isFull = new();
     private readonly long _started = time.GetTimestamp();
     private TimeSpan _due = Interval;
     private Task _running = Task.CompletedTask;
@@ -19,11 +23,15 @@ public sealed class DiskWatch(EngineRegistry engines, TimeProvider time)
     public IEnumerable<CheckLine> FindingsOf(ClusterTopology topology) =>
         topology.Members.Keys.SelectMany(key => _findings.GetValueOrDefault(key) ?? []);
 
+    /// <summary>Whether a disk of a server had no space at its latest measurement.</summary>
+    public bool IsFull(InstanceKey key) => _isFull.GetValueOrDefault(key);
+
     /// <summary>Starts a measurement if one is due, without waiting for it.</summary>
     public void Begin(ClusterTopology topology, CancellationToken cancellationToken)
     {
         var now = time.GetElapsedTime(_started);
-        if (now >= _due && _running.IsCompleted)
+        var isPrimaryStuck = topology.Primary is { IsLastCheckPartial: true, HoldsProtectedTerm: true };
+        if ((now >= _due || isPrimaryStuck) && _running.IsCompleted)
         {
             _due = now + Interval;
             _running = Task.WhenAll(topology.Members.Keys.Select(key => MeasureAsync(key, cancellationToken)));
@@ -41,6 +49,7 @@ public sealed class DiskWatch(EngineRegistry engines, TimeProvider time)
         {
             var disks = await control.ReadDisksAsync(key, cancellationToken);
             var now = time.GetElapsedTime(_started);
+            _isFull[key] = disks.Any(disk => disk.FreeBytes < LeastFreeBytes);
             _findings[key] =
             [
                 .. disks

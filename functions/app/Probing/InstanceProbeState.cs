@@ -67,6 +67,9 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>When a request to stop its receiver may last have been on its way.</summary>
     public DateTimeOffset? StopPendingAt { get; set; }
 
+    /// <summary>When its present series of partly answered probes began, by the monotonic clock.</summary>
+    public DateTimeOffset? StuckSince { get; set; }
+
     /// <summary>When the present trouble began: the first question that went unanswered was asked (UTC).</summary>
     public DateTimeOffset? TroubleSince { get; private set; }
 

@@ -41,6 +41,26 @@ public sealed class TermCopyTests
     }
 
     [Fact]
+    public void A_store_that_has_promoted_before_it_learned_the_term_gets_its_rules_once()
+    {
+        var copy = Backup with { Desired = Backup.Desired with { Placement = new() { AcrossZones = true } } };
+        var hasty = new ClusterState
+        {
+            Epoch = 2,
+            Term = new(Second, Now) { Epoch = 2 },
+        };
+
+        var kept = AdoptionTransitions.KeepRules(hasty, copy);
+        var relaxed = kept with { Desired = kept.Desired with { Placement = null } };
+
+        Assert.Equal(
+            (hasty.Term, copy.Desired.Placement, 1),
+            (kept.Term, kept.Desired.Placement, kept.Desired.Durability.Acknowledgers)
+        );
+        Assert.Same(relaxed, AdoptionTransitions.KeepRules(relaxed, copy));
+    }
+
+    [Fact]
     public void An_operation_that_leaves_the_primary_alone_makes_no_newer_term() =>
         Assert.False(TermCopy.IsNewer(TermCopy.Revise(Backup, Backup with { Epoch = 10 }), Backup));
 

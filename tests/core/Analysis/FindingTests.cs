@@ -219,6 +219,42 @@ public class FindingTests
         );
     }
 
+    [Theory]
+    [InlineData(true, new[] { 1 }, FindingAction.RecoverPrimary)]
+    [InlineData(true, new[] { 1, 2 }, FindingAction.Detect)]
+    [InlineData(true, new int[0], FindingAction.Detect)]
+    [InlineData(false, new[] { 1 }, FindingAction.Detect)]
+    public void A_stuck_primary_is_replaced_if_it_is_protected_and_only_its_disk_is_full(
+        bool isProtected,
+        int[] full,
+        FindingAction expected
+    )
+    {
+        var fleet = TestFleet
+            .Oracle()
+            .Invalid(1)
+            .Member([1], m =>
+                m with
+                {
+                    IsLastCheckPartial = true,
+                    LastChecked = m.Snapshot.SeenAt.AddSeconds(6),
+                    HoldsProtectedTerm = isProtected,
+                }
+            )
+            .Member(full, m => m with { HasFullDisk = true });
+
+        Assert.Equal(expected, Analyze(fleet).Single(finding => finding.IsPrimary).Action);
+    }
+
+    [Fact]
+    public void The_downtime_that_a_recovery_sets_hides_no_errant_transactions()
+    {
+        var lost = new Downtime("ham4db", Downtime.LostInRecovery, DateTimeOffset.MinValue, DateTimeOffset.MaxValue);
+        var fleet = TestFleet.Oracle().Executed("1:1-100,2:1", 2).Member([2], m => m with { Downtime = lost });
+
+        Assert.Contains(StructureWarning.ErrantGtid, Analyze(fleet).Single().Warnings);
+    }
+
     [Fact]
     public void Errant_transactions_are_found_from_the_snapshots_too()
     {

@@ -164,6 +164,10 @@ internal static class FaultDrawer
             {
                 BackAfterMilliseconds = draws.Of((3, draws.Between(1000, 9000)), (2, draws.Between(9000, 30_000))),
             },
+            FaultKind.FullDisk when round.IsProtected => fault with
+            {
+                BackAfterMilliseconds = draws.Between(5000, 30_000),
+            },
             FaultKind.StoreLoss => fault with { BackAfterMilliseconds = draws.Between(5000, 20_000) },
             FaultKind.PowerCut or FaultKind.OldCopy => fault with
             {

@@ -105,6 +105,11 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
                 break;
             case FaultKind.FullDisk:
                 fleet.LogDisk!.Free();
+                if (round.IsProtected && server is MySqlLabServer { Server.IsRunning: false })
+                {
+                    // It could not start on its full disk, so whoever frees the space starts it.
+                    await StartAsync(story);
+                }
                 await Waits.ForAsync(IsBinaryLogFreeAsync, DiskRetry);
                 break;
         }

@@ -50,8 +50,10 @@ internal static class HoldReasons
         );
     }
 
+    // A protected cluster replaces a primary whose disk is full.
     private static bool StillServesReplica(RoundFacts facts, TimeSpan at) =>
-        (IsCut(facts, at) || facts.Strikes.Any(strike => strike.ImpairsHost && strike.Span.Contains(at)))
+        !(facts.Round.IsProtected && facts.Strikes is [{ Kind: FaultKind.FullDisk }])
+        && (IsCut(facts, at) || facts.Strikes.Any(strike => strike.ImpairsHost && strike.Span.Contains(at)))
         && Replicas(facts, at).Any(replica => facts.Reaches(replica, facts.PrimaryAt(at), at));
 
     private static bool IsCut(RoundFacts facts, TimeSpan at) =>

@@ -21,6 +21,11 @@ internal sealed class BinlogEngine(World world, SimProcess process) : SqlEngine<
     )
     {
         var outcome = await base.ProbeAsync(key, timeout, cancellationToken);
+        if (outcome.Succeeded && !await HasSpaceAsync(key, timeout))
+        {
+            return new(Snapshot: null, CallFailure.Timeout.At(key) with { IsPartial = true });
+        }
+
         if (
             outcome.Snapshot?.SemiSync.WaitingCommit is not { } commit
             || _blockingCommits.GetValueOrDefault(key) == commit
@@ -41,6 +46,17 @@ internal sealed class BinlogEngine(World world, SimProcess process) : SqlEngine<
         _blockingCommits[key] = commit;
         return new(Snapshot: null, CallFailure.Timeout.At(key) with { IsPartial = true });
     }
+
+    public override async Task<bool> TryFenceAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) => await HasSpaceAsync(key, timeout) && await base.TryFenceAsync(key, timeout, cancellationToken);
+
+    /// <summary>Waits as a statement does behind a commit that has filled the disk.</summary>
+    public async Task<bool> HasSpaceAsync(InstanceKey key, TimeSpan timeout) =>
+        Find(key) is not { IsOutOfSpace: true } server
+        || await World.Scheduler.UntilAsync(() => !server.IsOutOfSpace, timeout);
 
     public override InstanceSnapshot Snapshot(BinlogServer server) => BinlogSnapshot.Of(server);
 

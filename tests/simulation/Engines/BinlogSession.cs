@@ -31,6 +31,11 @@ internal sealed partial class BinlogSession(BinlogEngine engine, BinlogServer se
             await Engine.EndFenceRequestsAsync(Key, cancellationToken);
         }
 
+        if (!await ((BinlogEngine)Engine).HasSpaceAsync(Key, Patience))
+        {
+            throw new InstanceUnreachableException(CallFailure.Timeout.At(Key));
+        }
+
         await ChangeAsync(
             readOnly ? "read_only=ON" : "read_only=OFF",
             () => Server.SetReadOnly(readOnly),

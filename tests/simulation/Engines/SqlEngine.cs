@@ -55,7 +55,11 @@ internal abstract class SqlEngine<TServer>(World world, SimProcess process) : ID
             : new TaskCompletionSource().Task;
 
     /// <remarks>The request stays with a hung server until it is answered or withdrawn.</remarks>
-    public async Task<bool> TryFenceAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken)
+    public virtual async Task<bool> TryFenceAsync(
+        InstanceKey key,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         if (Find(key) is not { } server)
         {

@@ -116,18 +116,22 @@ internal sealed class ServerFaults(Site site, Backups backups)
         void Fill()
         {
             server.Host.IsDiskFull = true;
+            server.IsDiskFull = true;
             server.StartBlockers++;
             if (server is WalServer)
             {
                 server.Kill();
             }
-
-            process.Stop(StopCauses.Hang);
+            else if (!server.AcceptsWrites)
+            {
+                process.Stop(StopCauses.Hang);
+            }
         }
 
         void Free()
         {
             server.Host.IsDiskFull = false;
+            server.IsDiskFull = false;
             server.StartBlockers--;
             process.Continue(StopCauses.Hang);
             server.Start();

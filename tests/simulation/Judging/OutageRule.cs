@@ -90,6 +90,7 @@ internal sealed class OutageRule(Truth truth)
     private bool IsPlainFailure() =>
         truth.Setup is { RequiresNoLoss: false, ReopensPrimary: true, SkipsSync: false }
         && (truth.Setup.SourceOf.Count > 2 || truth.Setup.Waiting != Waiting.Forever)
+        && !truth.Primary.IsOutOfSpace
         && truth.Strikes.Count(strike => !strike.HitsRouter) == 1
         && truth.Strikes[0] is { Server.Number: 1, Kind: not FaultKind.PowerFailureInRack };
 
@@ -121,6 +122,7 @@ internal sealed class OutageRule(Truth truth)
             );
 
         static bool IsUp(Server server) =>
-            server.IsResponsive || server is { Phase: ServerPhase.Running, Process.IsOnlySignaled: true };
+            (server.IsResponsive && !server.IsOutOfSpace)
+            || server is { Phase: ServerPhase.Running, Process.IsOnlySignaled: true };
     }
 }

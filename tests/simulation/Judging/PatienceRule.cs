@@ -29,7 +29,9 @@ internal sealed class PatienceRule(Truth truth)
         }
 
         _wasUnavailable =
-            !primary.IsResponsive || truth.Site.Managers.Exists(manager => IsCutOff(manager.Host, primary));
+            !primary.IsResponsive
+            || primary.IsOutOfSpace
+            || truth.Site.Managers.Exists(manager => IsCutOff(manager.Host, primary));
     }
 
     private bool IsCutOff(Host manager, Server primary) =>

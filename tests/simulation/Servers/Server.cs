@@ -54,6 +54,11 @@ internal abstract class Server : IListener
 
     public bool IsResponsive => Phase == ServerPhase.Running && Process.IsRunning;
 
+    /// <summary>Its commits wait for disk space, while pings and its replicas' connections still work.</summary>
+    public bool IsOutOfSpace => IsDiskFull && AcceptsWrites;
+
+    public bool IsDiskFull { get; set; }
+
     /// <summary>By its host's clock at that time.</summary>
     public DateTimeOffset StartedAt { get; private set; }
 
@@ -150,7 +155,7 @@ internal abstract class Server : IListener
     /// <param name="answer">Is told whether the commit succeeded. It is never called if the client is disconnected.</param>
     public virtual void Insert(long row, Action<bool> answer)
     {
-        if (!AcceptsWrites)
+        if (!AcceptsWrites || IsOutOfSpace)
         {
             answer(false);
             return;

@@ -97,6 +97,10 @@ public static class PromotionGate
         return primary.RestartedReadOnly || primary.HoldsProtectedTerm ? null : CheckLoss(primary, outage, policy);
     }
 
+    /// <summary>Why a primary that responds to pings but not to probes must not be replaced yet; null if it may be.</summary>
+    public static PlanBlocker? CheckStuckPrimary(ClusterMember primary, GatePolicy policy) =>
+        CheckTolerance(primary, new PrimaryOutage { Duration = primary.StuckFor }, policy);
+
     /// <summary>Whether a primary that has lost its replicas acknowledges no commit.</summary>
     public static bool NeedsReplicasToCommit(ClusterMember primary, PrimaryOutage outage) =>
         primary.Snapshot.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout

@@ -227,6 +227,18 @@ public sealed class RecoveryTrigger(
         }
 
         if (
+            request.ReplacesStuck()
+            && PromotionGate.CheckStuckPrimary(
+                topology.Members[request.Primary],
+                Policies.ForGate(options, topology, isWithoutStore: false)
+            )
+                is { } early
+        )
+        {
+            return early;
+        }
+
+        if (
             request.Kind is RecoveryKind.DeadPrimary or RecoveryKind.ReadOnlyPrimary
             && SiteOutage.FindPossibleSuccessor(topology, cluster.State.Term?.Process) is { } silent
         )

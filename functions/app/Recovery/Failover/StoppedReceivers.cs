@@ -40,6 +40,12 @@ internal sealed class StoppedReceivers
                     is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true }
             );
 
+    /// <summary>Whether a replica that was not stopped responds to fresh probes.</summary>
+    public bool CanStopMore(ClusterTopology topology) =>
+        FindFailed(topology)
+            .Select(topology.Members.GetValueOrDefault)
+            .Any(replica => replica is { IsLastCheckValid: true } && !IsStopped(replica));
+
     /// <summary>Why an unfenced primary may still have its commits acknowledged; null if fresh probes rule that out.</summary>
     public string? FindDoubt(ClusterTopology topology, InstanceKey old)
     {

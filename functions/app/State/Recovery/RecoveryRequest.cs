@@ -66,7 +66,11 @@ public sealed record RecoveryRequest : StoredRecord
     public bool IgnoreLiveness { get; init; }
 
     /// <summary>Treat the primary as dead even if it answers: it is fenced first. One with an older state answers, and must not go on as the primary.</summary>
-    public bool ReplacesLiving => IgnoreLiveness || Code == AnalysisCode.OutdatedPrimary;
+    public bool ReplacesLiving => IgnoreLiveness || Code == AnalysisCode.OutdatedPrimary || ReplacesStuck();
+
+    /// <summary>Whether the primary responds to pings, but cannot commit because of a full disk.</summary>
+    public bool ReplacesStuck() =>
+        this is { Code: AnalysisCode.UnreachablePrimary, Kind: RecoveryKind.DeadPrimary, IgnoreLiveness: false };
 
     /// <summary>The command that asks, by orchestrator's name as far as that tells hooks; empty for none.</summary>
     public string Command =>

@@ -449,6 +449,10 @@ export interface components {
             isDiverged?: boolean;
             /** @description It answers on open connections, and the periodic check could not open a new one. */
             refusesNewConnections?: boolean;
+            /** @description Its agent has found a disk without space, and no probe has succeeded since space was freed. */
+            hasFullDisk?: boolean;
+            /** @description How long it has answered every probe only in part. */
+            stuckFor?: string;
             /** @description It has received nothing for some time, although its source has kept writing. */
             isReceiverStalled?: boolean;
             /** @description The configuration declares the signs of another manager on this server to be leftovers. */
