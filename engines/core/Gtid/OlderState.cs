@@ -212,6 +212,12 @@ public static class OlderState
         && TimelineOf(server) is > 0 and var timeline
         && timeline < TimelineOf(primary);
 
+    /// <summary>Whether a PostgreSQL server lacks the new timeline that its promotion in place of a primary would have begun.</summary>
+    public static bool IsUnpromotedCopy(InstanceSnapshot server, InstanceSnapshot primary) =>
+        server is { Key.Engine: DatabaseEngine.PostgreSql, Replication: null }
+        && TimelineOf(server) is > 0 and var timeline
+        && timeline <= TimelineOf(primary);
+
     /// <summary>What a PostgreSQL primary has written since it started.</summary>
     public static string WrittenSinceStart(InstanceSnapshot old) =>
         GtidSet.TryParse(old.GtidKind, old.ExecutedGtidSet, out var set)

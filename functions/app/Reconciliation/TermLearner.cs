@@ -37,24 +37,32 @@ internal static class TermLearner
     }
 
     /// <summary>
-    /// The members of a protected cluster that a restart has left without a source, beside a working primary.
+    /// The members of a protected cluster that a restart has left without a source.
     /// A restored server or a restored store causes that. They rejoin like former primaries.
     /// </summary>
     public static IEnumerable<ClusterMember> FindStrays(ClusterState state, ClusterTopology topology)
     {
         if (
             state is not { ActiveOperation: null, Term: { IsProtected: true } term }
-            || TrafficRoles.Observed(topology, state) != term.Key
+            || topology.Primary?.Key != term.Key
         )
         {
             return [];
         }
 
         var primary = topology.Members[term.Key].Snapshot;
+        var isWorking = TrafficRoles.Observed(topology, state) == term.Key;
         var leftAt = state.LastRecovery is { } last && last.Epoch == term.Epoch ? last.StartedAt : term.At;
         return topology
-            .Members.Values.Where(member => IsClosedStray(member) || IsRestoredPrimary(member))
-            .Where(member => member is { IsLastCheckValid: true, InMaintenance: false, Downtime: null })
+            .Members.Values.Where(member => (isWorking && IsClosedStray(member)) || IsRestoredPrimary(member))
+            .Where(member =>
+                member
+                    is {
+                        IsLastCheckValid: true,
+                        InMaintenance: false,
+                        Downtime: null or { Reason: Downtime.LostInRecovery }
+                    }
+            )
             .Where(member => !member.IsDemoted && member.Key != term.Key && term.Precedes(member));
 
         static bool IsClosedStray(ClusterMember member) =>
