@@ -155,9 +155,11 @@ public static class FailureAnalysis
     // Replicas often fill up together with their primary, and a failover would then end reads too.
     static bool IsAloneOutOfSpace(ClusterTopology topology, ClusterMember member) =>
         member is { HasFullDisk: true, HoldsProtectedTerm: true, Key.Engine: DatabaseEngine.MySql }
-        && topology.LocalReplicasOf(member.Key) is var replicas
-        && !replicas.Any(replica => replica.HasFullDisk)
-        && replicas.Count(replica => replica.IsLastCheckValid) > topology.Desired.Durability.Acknowledgers;
+        && !topology.LocalReplicasOf(member.Key).Any(replica => replica.HasFullDisk)
+        && topology
+            .SiteOf(member)
+            .Count(other => other is { IsLastCheckValid: true, HasFullDisk: false, HasDeparted: false })
+            > topology.Desired.Durability.Acknowledgers;
 
     static AnalysisInput Observe(
         ClusterTopology topology,

@@ -19,6 +19,8 @@ public sealed class TopologyReader(
     TimeProvider time
 )
 {
+    private static readonly TimeSpan LostMemberTimeout = TimeSpan.FromSeconds(1);
+
     /// <summary>The topology as last written, with the decisions of now.</summary>
     public async Task<ClusterTopology> ReadAsync(string clusterId, CancellationToken cancellationToken) =>
         Compose(
@@ -71,9 +73,10 @@ public sealed class TopologyReader(
                 {
                     return member with { IsLastCheckValid = false };
                 }
+                var limit = IsLostMember(member, state) && timeout > LostMemberTimeout ? LostMemberTimeout : timeout;
                 var outcome = await engines
                     .For(member.Key)
-                    .ProbeAsync(member.Key, member.Allow(timeout), cancellationToken);
+                    .ProbeAsync(member.Key, member.Allow(limit), cancellationToken);
                 return Record(member, outcome, state, time);
             })
         );
@@ -219,6 +222,12 @@ public sealed class TopologyReader(
                         is { IsOfAgent: true }
                             or { Kind: ProbeFailureKind.Timeout or ProbeFailureKind.UnknownHost },
             };
+
+    // Commits may be waiting for a rebuild or a repair, and each of its steps probes the whole cluster.
+    private static bool IsLostMember(ClusterMember member, ClusterState state) =>
+        member is { IsSilent: true, IsLastCheckPartial: false }
+        && state is { ActiveRecovery: null, Term: { IsProtected: true } term }
+        && term.Key != member.Key;
 
     // A failover does not need a standby site, and must not wait for one that is cut off.
     private static bool IsSilentBystander(ClusterMember member, ClusterState state) =>

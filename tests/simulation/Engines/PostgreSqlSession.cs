@@ -126,6 +126,10 @@ internal sealed class PostgreSqlSession(PostgreSqlEngine engine, PostgreSqlServe
         }
     }
 
+    /// <summary>A reload wakes a standby that is waiting for its next attempt to connect.</summary>
+    public Task ProveReloadAsync(CancellationToken cancellationToken) =>
+        RunAsync(Server.Receiver.Wake, cancellationToken);
+
     public async Task ReconnectReceiverAsync(CancellationToken cancellationToken)
     {
         var (source, isStopped) = await RunAsync(

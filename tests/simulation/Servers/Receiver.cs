@@ -39,6 +39,14 @@ internal sealed class Receiver(Server server)
         Connect();
     }
 
+    /// <returns>Whether it was waiting for its next attempt.</returns>
+    public bool Wake()
+    {
+        var wasWaiting = Link is null && !_isConnecting;
+        Connect();
+        return wasWaiting;
+    }
+
     public void Disconnect()
     {
         _attempt++;
