@@ -12,6 +12,7 @@ internal static partial class MemberDifferences
     private const int SourceCannotSendOnMySql8 = 13114;
     private const int LongestReceiverTimeoutSeconds = 3600;
     private const int QuickReconnectSeconds = 3;
+    private const int StaleDataCheckSeconds = 30;
 
     public static IEnumerable<Difference> Of(
         ClusterMember member,
@@ -75,7 +76,7 @@ internal static partial class MemberDifferences
             yield return new(key, DifferenceKind.GaveUp, $"{key} has stopped trying to reconnect to {channel.Source}.");
         }
 
-        if (SleepsThroughRestart(member, topology))
+        if (SleepsThroughRestart(member, topology) || HangsInConnect(member, topology))
         {
             yield return new(
                 key,
@@ -176,6 +177,18 @@ internal static partial class MemberDifferences
             || member.Snapshot.UptimeSeconds < LongestReceiverTimeoutSeconds
         )
         && member.Snapshot.SeenAt >= source.FindStart() + TimeSpan.FromSeconds(QuickReconnectSeconds);
+
+    // An attempt that a partition has swallowed lasts for minutes. A source that has just started may have stale data.
+    private static bool HangsInConnect(ClusterMember member, ClusterTopology topology) =>
+        member
+            is {
+                Key.Engine: DatabaseEngine.PostgreSql,
+                ErrantGtidSet: "",
+                Snapshot.Replication: { Receiver: ReplicationThreadState.Other, Read.IsEmpty: false, DelaySeconds: 0 }
+            }
+        && topology.Primary is { HoldsProtectedTerm: true, LostAtRestart: "", Snapshot.IsReadOnly: false }
+        && topology.SourceOf(member.Key)
+            is { IsLastCheckValid: true, IsDemoted: false, Snapshot.UptimeSeconds: >= StaleDataCheckSeconds };
 
     /// <summary>Whether a replica has missed a change of the primary. A detached or reserved one stays behind on purpose.</summary>
     public static bool IsLeftBehind(ClusterMember member, ClusterTopology topology)
