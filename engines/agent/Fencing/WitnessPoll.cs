@@ -20,12 +20,14 @@ internal sealed class WitnessPoll(
     TimeProvider time
 ) : IDisposable
 {
+    private static readonly TimeSpan Recently = TimeSpan.FromMinutes(2);
+
     private readonly Lazy<HttpClient> _client = new(() => CreateClient(clients, options.Fencing.Lease / 4));
     private readonly ConcurrentDictionary<string, long> _unconnected = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, long> _silent = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _silentSince = new(StringComparer.Ordinal);
 
-    /// <summary>Whether a replica's agent has just failed to respond.</summary>
-    public bool HasSilentReplica => _silent.Any(replica => time.GetElapsedTime(replica.Value) < options.Fencing.Lease);
+    /// <summary>Whether a replica's agent has recently stopped responding.</summary>
+    public bool HasJustLostReplica => _silentSince.Any(replica => time.GetElapsedTime(replica.Value) < Recently);
 
     /// <summary>Whether a replica's agent has just said that its server tries in vain to connect.</summary>
     public bool HasUnconnectedReplica =>
@@ -74,6 +76,7 @@ internal sealed class WitnessPoll(
                 RegistrationJson.Default.FollowedSource,
                 cancellationToken
             );
+            _silentSince.TryRemove(name, out _);
             if (source is { Digest.Length: > 0 })
             {
                 lease.HearReplica(name, agent, askedAt, source);
@@ -98,7 +101,7 @@ internal sealed class WitnessPoll(
             )
         {
             // Silence confirms nothing. An agent of an earlier release answers with the cluster's name.
-            _silent[name] = askedAt;
+            _silentSince.TryAdd(name, askedAt);
         }
     }
 }

@@ -23,7 +23,7 @@ internal sealed class DeadReplicaConnections(
     // Without wait_no_slave, the loss of the last connection would let commits stop waiting.
     private const string Streams = """
         SELECT ID, SUBSTRING_INDEX(HOST, ':', -1), @@global.slave_net_timeout FROM information_schema.PROCESSLIST
-        WHERE COMMAND = 'Binlog Dump' AND HOST LIKE '%:%'
+        WHERE COMMAND = 'Binlog Dump' AND HOST REGEXP ':[0-9]{1,5}$'
         AND @@global.rpl_semi_sync_master_enabled AND @@global.rpl_semi_sync_master_wait_no_slave
         """;
 
@@ -44,7 +44,7 @@ internal sealed class DeadReplicaConnections(
         using var timer = new PeriodicTimer(Interval, time);
         while (options.MySql.IsMariaDb && await timer.WaitForNextTickAsync(stoppingToken))
         {
-            if (witnesses.HasSilentReplica && !lease.State.IsSuspended && (lease.IsRequired || lease.IsGranted))
+            if (witnesses.HasJustLostReplica && !lease.State.IsSuspended && (lease.IsRequired || lease.IsGranted))
             {
                 await TryCloseAsync(stoppingToken);
             }
