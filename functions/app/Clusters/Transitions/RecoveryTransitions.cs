@@ -103,7 +103,9 @@ internal static class RecoveryTransitions
             ActiveRecovery = state.ActiveRecovery! with { Plan = plan },
             // What an operator changed on the old primary a moment ago can no longer be learned from the new one.
             Desired =
-                begin.Desired is { } desired && state.ActiveRecovery!.Plan is null
+                begin.Desired is { } desired
+                && desired.Revision == state.Desired.Revision
+                && state.ActiveRecovery!.Plan is null
                     ? desired with
                     {
                         Revision = state.Desired.Revision + 1,
