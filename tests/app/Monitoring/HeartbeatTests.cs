@@ -92,6 +92,17 @@ public sealed class HeartbeatTests : IDisposable
         );
     }
 
+    [Fact]
+    public async Task A_manager_does_not_vouch_for_rows_that_it_has_only_loaded()
+    {
+        await using var services = Services(_folder.Tables);
+        using var scope = services.CreateClusterScope(Cluster);
+
+        await WriteAsync(scope.ServiceProvider, Members(), areProbed: false);
+
+        Assert.Null(await services.GetRequiredService<FleetStore>().Clusters.GetHeartbeatAsync(Cluster, Token));
+    }
+
     private static ServiceProvider BuildServices(ITableStore tables, TimeProvider time)
     {
         var services = new ServiceCollection().AddLogging();
@@ -137,7 +148,7 @@ public sealed class HeartbeatTests : IDisposable
         return members;
     }
 
-    private static async Task WriteAsync(IServiceProvider parts, List<ClusterMember> members)
+    private static async Task WriteAsync(IServiceProvider parts, List<ClusterMember> members, bool areProbed = true)
     {
         var (cluster, writer) = (
             parts.GetRequiredService<MonitoredCluster>(),
@@ -145,7 +156,7 @@ public sealed class HeartbeatTests : IDisposable
         );
         foreach (var member in members)
         {
-            cluster.Instances.TryAdd(member.Key, new InstanceProbeState(member, share: 0));
+            cluster.Instances.TryAdd(member.Key, new InstanceProbeState(member, share: 0) { WasProbed = areProbed });
         }
         var topology = parts.GetRequiredService<TopologyReader>().Compose(Cluster, members, cluster.State);
         await writer.WriteAsync(await writer.DescribeAsync(topology, [], Token), topology, Token);
