@@ -6,22 +6,6 @@ namespace Ham4Db.Faults.Tests.JudgeTests;
 
 public sealed class WriterRulesTests
 {
-    [Theory]
-    [InlineData(49.7, "TwoPrimaries")]
-    [InlineData(49.9, "")]
-    public void A_former_primary_may_commit_only_after_it_was_last_seen_as_a_replica(double at, string expected)
-    {
-        var facts = Facts(promotedAt: 20);
-        facts = facts with
-        {
-            Round = facts.Round with { ExpectsSelfFencing = true },
-            Promotions = [.. facts.Promotions, new(New, Old, At(50)) { NotBefore = At(49.8) }],
-            Acknowledged = [Row(Old, at)],
-        };
-
-        Assert.Equal(expected, WriterRules.Judge(facts).Kinds());
-    }
-
     private static readonly RoundFacts Split = Facts(21, CutOff(10, 40, Old)) with
     {
         Reigns = [new Reign(Old, Between(0, 40.5)), new Reign(New, Between(21, 100))],

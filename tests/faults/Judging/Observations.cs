@@ -12,11 +12,7 @@ internal sealed record Reign(string Server, Span Sure);
 /// <param name="To">The host that got it.</param>
 /// <param name="At">When the judge saw it.</param>
 /// <param name="IsByOperator">The lab did it with SQL.</param>
-internal sealed record Promotion(string From, string To, TimeSpan At, bool IsByOperator = false)
-{
-    /// <summary>When the server was last asked and still was no primary. The promotion lies between this and its sighting.</summary>
-    public TimeSpan NotBefore { get; init; } = At;
-}
+internal sealed record Promotion(string From, string To, TimeSpan At, bool IsByOperator = false);
 
 /// <summary>The server that had the primary role was made read-only.</summary>
 internal sealed record Fence(string Server, TimeSpan At);

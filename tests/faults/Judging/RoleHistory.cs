@@ -14,7 +14,6 @@ internal sealed class RoleHistory(string firstPrimary, Story story)
     private readonly List<Promotion> _promotions = [];
     private readonly List<Fence> _fences = [];
     private readonly Dictionary<string, (Sight Sight, int WritableStarts)> _last = [];
-    private readonly Dictionary<string, TimeSpan> _askedAt = [];
     private TimeSpan _appointedAt;
 
     /// <summary>The host that has the primary role, whether or not it is up.</summary>
@@ -102,7 +101,6 @@ internal sealed class RoleHistory(string firstPrimary, Story story)
             {
                 NoteChange(server, last.Sight.Status, sight.Status, question.To);
             }
-            _askedAt[server] = question.From;
             NoteReign(server, sight, question);
             NoteFollowing(server, sight, question);
         }
@@ -114,7 +112,7 @@ internal sealed class RoleHistory(string firstPrimary, Story story)
     {
         if (server != Primary && !IsPrimary(before) && IsPrimary(now))
         {
-            _promotions.Add(new Promotion(Primary, server, at) { NotBefore = _askedAt.GetValueOrDefault(server, at) });
+            _promotions.Add(new Promotion(Primary, server, at));
             Primary = server;
         }
         else if (server == Primary && IsPrimary(before) && !IsPrimary(now))

@@ -28,12 +28,9 @@ internal static class WriterRules
     // Self-fencing allows no overlap at all, whoever reaches whom.
     private static IEnumerable<Wrong> OfSelfFencing(RoundFacts facts, Promotion promotion)
     {
-        var regained = facts.Promotions.FirstOrDefault(next => next.To == promotion.From && next.At > promotion.At);
         var late = facts
             .Acknowledged.Where(row =>
-                row.Server == promotion.From
-                && row.SentAt > promotion.At
-                && row.At < (regained?.NotBefore ?? Span.Never)
+                row.Server == promotion.From && row.SentAt > promotion.At && facts.PrimaryAt(row.At) != row.Server
             )
             .ToList();
         if (late.Count > 0)
