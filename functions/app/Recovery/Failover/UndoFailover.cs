@@ -70,7 +70,8 @@ public sealed class UndoFailover(
             return new UndoResult(MayHaveSuccessor: false, []);
         }
 
-        if (input.Plan is null && promoted.Count == 0)
+        // After a failed candidate the primary is demoted, and cannot resume before it gets its lease back.
+        if (input is { Plan: null, FailedCandidates: [] } && promoted.Count == 0)
         {
             hasResumed = await selfFencing.AwaitResumeAsync(old, cancellationToken);
         }
