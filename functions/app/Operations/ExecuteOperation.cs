@@ -1,5 +1,7 @@
 using Ham4Db.Core.Operations;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.Store;
 
@@ -10,6 +12,7 @@ public sealed class ExecuteOperation(
     OperationPlanning planning,
     StepExecutor executor,
     FleetStore store,
+    AgentTerms terms,
     Ham4DbOptions options
 )
 {
@@ -33,6 +36,7 @@ public sealed class ExecuteOperation(
             accepted => accepted with { PlannedSteps = plan.Steps.Count },
             cancellationToken
         );
+        await TellAgentsAsync(plan.Request, cancellationToken);
         var run = new PlanRun(input.Ticket, plan, executor, options.MaxConcurrentReplicaOperations, begun);
         return await run.RunAsync(cancellationToken);
     }
@@ -51,5 +55,19 @@ public sealed class ExecuteOperation(
 
         static (int, string, InstanceKey, InstanceKey?, InstanceKey?, string) Essence(OperationStep s) =>
             (s.Stage, s.Action, s.Target, s.From, s.Source, s.Value);
+    }
+
+    // If the store is lost during a repair, only the agents can show that no operator has stopped the replica.
+    private async Task TellAgentsAsync(OperationRequest request, CancellationToken cancellationToken)
+    {
+        var state = await store.States.GetAsync(request.ClusterId, cancellationToken);
+        if (
+            store.DetachedSince is null
+            && state.Term is { IsProtected: true }
+            && TermCopy.IsBeingRepaired(state, request.Instance)
+        )
+        {
+            await terms.SaveAsync(request.ClusterId, state, TermCopy.MembersOf(state), AgentTerms.ReadTimeout);
+        }
     }
 }

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Operations;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.State.Recovery;
 
@@ -158,6 +159,12 @@ public static class TermCopy
             ? known.Plan is not null || change.Plan is null
             : state.RecentRecoveries.Any(recent => recent.Uid == change.Uid);
 
+    /// <summary>Whether the reconciler is working on a replica that was running, and may have stopped it.</summary>
+    public static bool IsBeingRepaired(ClusterState state, InstanceKey key) =>
+        state.ActiveOperation is { Request: { Kind: OperationKind.Reconcile } request }
+        && request.Instance == key
+        && state.Desired.Find(key) is { Source: not null, Seen.IsStarted: true };
+
     /// <summary>The servers whose agents keep the term.</summary>
     internal static List<InstanceKey> MembersOf(ClusterState state) =>
         [
@@ -174,7 +181,7 @@ public static class TermCopy
             {
                 Key = key,
                 // Without this, a new store would take a replica that a recovery has stopped for an operator's choice.
-                WasInterrupted = state.Desired.Find(key) is { WasInterrupted: true },
+                WasInterrupted = state.Desired.Find(key) is { WasInterrupted: true } || IsBeingRepaired(state, key),
                 ExcludedBy = state.Desired.Find(key)?.ExcludedBy,
             });
 
