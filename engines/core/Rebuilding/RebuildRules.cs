@@ -147,7 +147,10 @@ public static class RebuildRules
     // commits may be waiting for this very copy.
     private static InstanceSnapshot WithoutWaiting(InstanceSnapshot copy, InstanceSnapshot primary) =>
         primary is { IsReadOnly: false, SemiSync.SourceActive: true }
-        && primary.SemiSync.ConnectedReplicas < primary.SemiSync.CountRequired()
+        && (
+            primary.SemiSync.WaitingCommit is not null
+            || primary.SemiSync.ConnectedReplicas < primary.SemiSync.CountRequired()
+        )
         && GtidSet.TryParse(copy.GtidKind, copy.ExecutedGtidSet, out var set)
         && set is OracleGtidSet held
             ? copy with
