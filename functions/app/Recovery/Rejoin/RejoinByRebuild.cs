@@ -99,7 +99,9 @@ public sealed class RejoinByRebuild(
             }
             else if (state is { IsStandby: true, IsUnderWay: false } && !isApproved)
             {
-                var cannotFollow = state.Failures > 0 || (!isDown && errant.Length > 0);
+                // A backup from the middle of its promotion starts as a standby without a source.
+                var lacksSource = old is { Key.Engine: DatabaseEngine.PostgreSql, IsReplica: false };
+                var cannotFollow = state.Failures > 0 || (!isDown && (errant.Length > 0 || lacksSource));
                 return cannotFollow
                     ? Decision(
                         $"{key} is a standby but cannot follow {successor.Key}; its server log says why. Run 'ham4db rebuild {key}'."
