@@ -16,6 +16,7 @@ return args switch
     ["failover", .. var rest] => await FailoverBench.RunAsync(rest),
     ["failover-round", var fault] => await OpenGaussRound.RunAsync(fault),
     ["rolling-restart", .. var rest] => await RollingRestartBench.RunAsync(rest),
+    ["site-switch", .. var rest] => await SiteSwitchBench.RunAsync(rest),
     ["idle", .. var rest] => await IdleBench.RunAsync(rest),
     ["soak", .. var rest] => await SoakBench.RunAsync(rest),
     ["switchovers", .. var rest] => await SwitchoverSeries.RunAsync(rest),
@@ -42,7 +43,7 @@ return args switch
 static int Usage()
 {
     Console.Error.WriteLine(
-        "usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|partition|takeover] [--protected] [--via haproxy|haproxy-agent|pgbouncer] [--rival 'COMMAND {config}'] [--host 'COMMAND {port}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] [--agent /usr/bin/ham4db-agent] [--before FILE] | idle [--rounds N] [--service FILE] [--before FILE] | soak [--minutes N] [--service FILE] [--agent FILE] | switchovers [--count N] [--service FILE] [--agent FILE] | planned [--switchovers N] [--upgrades N] [--service FILE] [--agent FILE] | rolling-restart [--rounds N] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | copy [--engine mariadb|mysql|postgresql] [--megabytes N] [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] [--before FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql] | simulate [--seed N] [--rounds N] | replay SEED|FILE"
+        "usage: ./bench.sh failover [--rounds N] [--engine mariadb|mysql|postgresql|opengauss] [--fault kill|hang|partition|takeover] [--protected] [--via haproxy|haproxy-agent|pgbouncer] [--rival 'COMMAND {config}'] [--host 'COMMAND {port}'] [--managers N] [--settle SECONDS] [--service /usr/bin/ham4db] [--agent /usr/bin/ham4db-agent] [--before FILE] | idle [--rounds N] [--service FILE] [--before FILE] | soak [--minutes N] [--service FILE] [--agent FILE] | switchovers [--count N] [--service FILE] [--agent FILE] | planned [--switchovers N] [--upgrades N] [--service FILE] [--agent FILE] | rolling-restart [--rounds N] | site-switch [--engine mariadb|postgresql] [--rounds N] | probe [--seconds N] | relocate [--rounds N] [--replicas N] [--engine mariadb|mysql] [--parallel 1,5,20] | analyse [--rounds N] | agent [--rounds N] | copy [--engine mariadb|mysql|postgresql] [--megabytes N] [--rounds N] | api [--seconds N] [--only TEXT] [--clusters N] [--memory MB] | scale [--instances 100,1000,5000] [--seconds N] [--kills N] [--service FILE] [--before FILE] | cost [--instances 100,1000] [--seconds N] [--writes 0,10] | storage [--rounds N] | web [--clusters N] [--large N] [--updates N] | faults [--seed N] [--rounds N] [--engine mariadb|mysql|postgresql] | simulate [--seed N] [--rounds N] | replay SEED|FILE"
     );
     return 2;
 }

@@ -14,6 +14,9 @@ internal abstract class SiteLab : IAsyncDisposable
 {
     private const int Near = 4;
 
+    public static readonly int[] MainSite = [0, 1, 2, 3];
+    public static readonly int[] StandbySite = [4, 5, 6];
+
     private TwoSiteNetwork? _sites;
     private WatchedCluster? _cluster;
     private WriterProbe? _writer;
@@ -71,6 +74,19 @@ internal abstract class SiteLab : IAsyncDisposable
         Cluster.WaitAsync($"only {string.Join(", ", servers)} acknowledge", async () =>
             (await ReadAcknowledgersAsync(primary)).Order().SequenceEqual(servers)
         );
+
+    /// <summary>Waits until a site follows the primary through one of its servers, and returns that server.</summary>
+    public async Task<int> AwaitLeaderAsync(int[] site, int primary)
+    {
+        var leader = -1;
+        await Cluster.WaitAsync("a site that follows through one leader", async () =>
+        {
+            var sources = await Task.WhenAll(site.Select(ReadSourceAsync));
+            leader = Array.IndexOf(sources, primary) is >= 0 and var index ? site[index] : -1;
+            return leader >= 0 && sources.Count(source => source == leader) == site.Length - 1;
+        });
+        return leader;
+    }
 
     public Task AwaitHealthAsync() =>
         Cluster.WaitAsync("a healthy cluster", async () =>

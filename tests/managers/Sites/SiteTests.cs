@@ -5,9 +5,6 @@ namespace Ham4Db.Managers.Tests.Sites;
 /// <summary>Zones and a standby site on real servers, under writes.</summary>
 public sealed class SiteTests
 {
-    private static readonly int[] MainSite = [0, 1, 2, 3];
-    private static readonly int[] StandbySite = [4, 5, 6];
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory, LongData("mariadb"), LongData("postgresql")]
@@ -35,23 +32,21 @@ public sealed class SiteTests
     public async Task A_site_switch_loses_no_row_and_a_lost_leader_is_replaced(string engine)
     {
         await using var lab = await SiteLab.StartAsync(engine, far: 3);
-        var leader = await AwaitLeaderAsync(lab, StandbySite, primary: 0);
+        var leader = await lab.AwaitLeaderAsync(SiteLab.StandbySite, primary: 0);
 
         lab.Kill(leader);
-        await AwaitLeaderAsync(lab, [.. StandbySite.Except([leader])], primary: 0);
+        await lab.AwaitLeaderAsync([.. SiteLab.StandbySite.Except([leader])], primary: 0);
         await lab.PowerOnAsync(leader);
-        await AwaitLeaderAsync(lab, StandbySite, primary: 0);
+        await lab.AwaitLeaderAsync(SiteLab.StandbySite, primary: 0);
         await lab.AwaitHealthAsync();
         await lab.AwaitAcknowledgersAsync(0, 2, 3);
 
-        var before = lab.Writer.Acknowledged.Count;
         await lab.Manager.RunAsync("site", "switch", "dr", "--all");
         var primary = await lab.AwaitWritesAsync();
-        Assert.Contains(primary, StandbySite);
-        ReportOutage(lab.Writer.Acknowledged.Skip(before - 1).ToList());
+        Assert.Contains(primary, SiteLab.StandbySite);
 
-        await lab.AwaitAcknowledgersAsync(primary, [.. StandbySite.Except([primary])]);
-        await AwaitLeaderAsync(lab, MainSite, primary);
+        await lab.AwaitAcknowledgersAsync(primary, [.. SiteLab.StandbySite.Except([primary])]);
+        await lab.AwaitLeaderAsync(SiteLab.MainSite, primary);
         await lab.AwaitHealthAsync();
         await lab.Writer.StopAsync();
         Assert.Empty(await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token));
@@ -61,13 +56,13 @@ public sealed class SiteTests
     public async Task A_disaster_promotion_states_its_loss_and_exports_exactly_those_rows(string engine)
     {
         await using var lab = await SiteLab.StartAsync(engine, far: 3);
-        var leader = await AwaitLeaderAsync(lab, StandbySite, primary: 0);
+        var leader = await lab.AwaitLeaderAsync(SiteLab.StandbySite, primary: 0);
         await lab.AwaitHealthAsync();
         await lab.Network.CutAsync(0, leader, Token);
         await lab.AwaitWritesAsync();
         await lab.Writer.StopAsync();
         await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Token);
-        await lab.PowerOffAsync(MainSite);
+        await lab.PowerOffAsync(SiteLab.MainSite);
 
         var refusal = await Assert.ThrowsAsync<TopologyException>(() =>
             lab.Manager.RunAsync("site", "promote", "dr", lab.Name)
@@ -83,7 +78,7 @@ public sealed class SiteTests
             lab.Manager.RunAsync("site", "promote", "dr", lab.Name, "--confirm")
         );
         Assert.Contains("exit code 11", result.Message, StringComparison.Ordinal);
-        var primary = StandbySite.Single(server =>
+        var primary = SiteLab.StandbySite.Single(server =>
             result.Message.Contains($"{lab.Address(server)} is the new primary", StringComparison.Ordinal)
         );
         var lost = await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token);
@@ -94,8 +89,8 @@ public sealed class SiteTests
             .Value.EnumerateArray()
             .Single(HasSucceeded);
         await lab.Manager.RunAsync("ack", $"{promotion.GetProperty("uid")}", "--comment", "seen");
-        await lab.PowerOnAsync(MainSite);
-        await AwaitLeaderAsync(lab, MainSite, primary);
+        await lab.PowerOnAsync(SiteLab.MainSite);
+        await lab.AwaitLeaderAsync(SiteLab.MainSite, primary);
         await lab.AwaitHealthAsync();
         Assert.Equal(lost.Count, await lab.CountExportedRowsAsync(0, primary));
         Assert.Contains(
@@ -105,26 +100,42 @@ public sealed class SiteTests
         );
     }
 
+    [Theory, LongData("mariadb")]
+    public async Task A_delayed_replica_of_a_lost_site_follows_a_server_that_has_its_logs(string engine)
+    {
+        const int Delayed = 3;
+        await using var lab = await SiteLab.StartAsync(engine, far: 3);
+        var leader = await lab.AwaitLeaderAsync(SiteLab.StandbySite, primary: 0);
+        await using var connection = await lab.Servers[Delayed].ConnectAsync(Token);
+        await using var command = connection.CreateCommand();
+        command.CommandText = "STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 3600; START SLAVE";
+        await command.ExecuteNonQueryAsync(Token);
+        await lab.AwaitWritesAsync();
+
+        // The other servers of its site get rows that are lost, so each of them is rebuilt.
+        await lab.Network.CutAsync(0, Delayed, Token);
+        await lab.AwaitWritesAsync();
+        await lab.Network.CutAsync(0, leader, Token);
+        await lab.AwaitWritesAsync();
+        await lab.PowerOffAsync(SiteLab.MainSite);
+        await Assert.ThrowsAsync<TopologyException>(() =>
+            lab.Manager.RunAsync("site", "promote", "dr", lab.Name, "--confirm")
+        );
+        var primary = await lab.AwaitWritesAsync();
+        await lab.PowerOnAsync(SiteLab.MainSite);
+        await lab.AwaitLeaderAsync([0, 1, 2], primary);
+
+        // The manager reads the beginning of a server's logs again after a minute.
+        for (var second = 0; second < 75; second++)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Token);
+            Assert.True(
+                await lab.ReadSourceAsync(Delayed) == primary,
+                $"{await lab.Cluster.FindAsync()}\n{lab.Manager}"
+            );
+        }
+    }
+
     private static bool HasSucceeded(System.Text.Json.JsonElement recovery) =>
         recovery.GetProperty("status").GetString() == "succeeded";
-
-    private static void ReportOutage(List<AcknowledgedWrite> writes)
-    {
-        var outage = writes
-            .Zip(writes.Skip(1), (before, after) => new WriteOutage(before, after))
-            .Max(gap => gap.Duration);
-        TestContext.Current.TestOutputHelper!.WriteLine($"Writes stopped for {outage.TotalMilliseconds:0} ms.");
-    }
-
-    private static async Task<int> AwaitLeaderAsync(SiteLab lab, int[] site, int primary)
-    {
-        var leader = -1;
-        await lab.Cluster.WaitAsync("a site that follows through one leader", async () =>
-        {
-            var sources = await Task.WhenAll(site.Select(lab.ReadSourceAsync));
-            leader = Array.IndexOf(sources, primary) is >= 0 and var index ? site[index] : -1;
-            return leader >= 0 && sources.Count(source => source == leader) == site.Length - 1;
-        });
-        return leader;
-    }
 }

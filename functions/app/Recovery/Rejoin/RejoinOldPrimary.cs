@@ -193,7 +193,7 @@ public sealed class RejoinOldPrimary(
                 };
             }
 
-            if (HasUnappliedLoss(mine, theirs, demotion))
+            if (await UnappliedLoss.MayBeLastCopyAsync(engines.For(key), mine, theirs, demotion, cancellationToken))
             {
                 throw new InstanceOperationException(
                     $"The relay log of {key} has transactions that {primary} lacks. Let its applier apply them so that they can be exported, or rebuild it."
@@ -254,14 +254,6 @@ public sealed class RejoinOldPrimary(
         await WriteAccess.RevokeAsync(old, cancellationToken);
         await WriteFence.SwitchEventsAsync(old, enabled: false, cancellationToken);
     }
-
-    // A change of the source discards the relay log, which may hold the last copy of what a lost site has committed.
-    private static bool HasUnappliedLoss(InstanceSnapshot mine, InstanceSnapshot theirs, DemotedInstance demotion) =>
-        mine is { Key.Engine: DatabaseEngine.MySql, Replication: { RetrievedGtidSet.Length: > 0 } channel }
-        && channel.Source != theirs.Key
-        && GtidSet.TryParse(mine.GtidKind, channel.RetrievedGtidSet, out var received)
-        && !GtidSet.Parse(mine.GtidKind, mine.ExecutedGtidSet).Contains(received)
-        && !ErrantTransactions.OfAbsentReplica(mine, theirs, demotion.PromotedAt).IsEmpty;
 
     private static bool IsStandby(InstanceSnapshot mine, DemotedInstance demotion) =>
         mine.IsReplica
