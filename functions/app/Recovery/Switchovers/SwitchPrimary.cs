@@ -19,6 +19,7 @@ public sealed class SwitchPrimary(
     EngineRegistry engines,
     PrimaryLock primaryLock,
     EpochSessionFactory sessions,
+    SupersededSessions superseded,
     RepointReplicas replicas,
     SwitchoverCatchUp catchUp,
     WriteStop writeStop,
@@ -209,7 +210,11 @@ public sealed class SwitchPrimary(
         );
         await oldPrimaries.FenceFormerAsync(switchover.Ticket, switchover.Plan, cancellationToken);
         await switchover.Store.LocateAsync(old, cancellationToken);
-        if (!areWritesStopped)
+        if (areWritesStopped)
+        {
+            await TakeOverWriteStopAsync(switchover, old, cancellationToken);
+        }
+        else
         {
             await catchUp.RunAsync(switchover, old, cancellationToken);
         }
@@ -254,6 +259,27 @@ public sealed class SwitchPrimary(
             PromotedAtXid = xid,
             FinalGtidSet = final.ExecutedGtidSet,
         };
+    }
+
+    // The manager that stopped the writes may live, and undoes that for as long as it holds its lock on the old primary.
+    // Its record of the undo can arrive at any time, so no promotion may follow one.
+    private async Task TakeOverWriteStopAsync(
+        Switchover switchover,
+        EpochSession old,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = await old.EnsureInChargeAsync(cancellationToken);
+        if (state.Work is not ({ Handovers: > 0 } or { Request.IsResumed: true }))
+        {
+            return;
+        }
+
+        await superseded.EndAsync(old.Session, switchover.Ticket, cancellationToken);
+        if (await old.Session.ProbeAsync(cancellationToken) is { IsReadOnly: false })
+        {
+            throw new InstanceOperationException($"{old.Key} was made writable again during the switchover.");
+        }
     }
 
     /// <returns>Why commits may have been lost; null if the old primary has none after its final position.</returns>

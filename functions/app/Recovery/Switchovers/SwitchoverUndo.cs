@@ -78,6 +78,13 @@ public sealed class SwitchoverUndo(
             await (isSameProcess ? Task.CompletedTask : claim.EnsureAsync(CancellationToken.None));
             await using var old = await ResumeAsync(input);
             old.AuthorizeByLocks();
+
+            // The session may have waited for a manager that took over, which ends this lock before it promotes.
+            if (input.Plan.Switchover is not { ShutsDown: true } && !await claim.IsHeldOnAsync(key))
+            {
+                return;
+            }
+
             await GrantAsync(input, old, new WriteGrant(CommitSettings.Unchanged, EnsureLocksAsync: null));
             var recording = timeline.RecordAsync(
                 input.Ticket,
