@@ -100,7 +100,10 @@ internal sealed class WriteLeases(
         var state = await store.States.GetAsync(clusterId, cancellationToken);
         var recovery = state.ActiveRecovery?.Failed == primary.Key ? state.ActiveRecovery : null;
         var isResuming = await IsResumingAsync(recovery, cancellationToken);
-        if (!isResuming && state.Demoted.Any(demoted => demoted.Matches(primary.Snapshot)))
+        if (
+            !isResuming
+            && state.Demoted.Any(demoted => demoted.Matches(primary.Snapshot) && !AwaitsSuccessor(state, demoted))
+        )
         {
             return recovery is null ? Replaced : Withheld;
         }
@@ -162,6 +165,13 @@ internal sealed class WriteLeases(
         && state.FindUnsettled() is null
         && topology.Members.GetValueOrDefault(term.Key) is { } holder
         && !holder.SharesSiteWith(server);
+
+    // A stale primary is fenced, and only a running one is replaced, because its replicas are cut off and cannot testify.
+    private static bool AwaitsSuccessor(ClusterState state, DemotedInstance demoted) =>
+        demoted.ReturnedStale
+        && state.ActiveRecovery is null
+        && state.Term?.Key == demoted.Key
+        && state.FindUnsettled() is null;
 
     private static bool HasOtherWriter(ClusterView view, ClusterMember member) =>
         view.State.ActiveRecovery is null
