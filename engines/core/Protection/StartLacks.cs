@@ -69,6 +69,17 @@ internal static class StartLacks
             yield return privileged;
         }
 
+        // MariaDB has no super_read_only, so the events of a former primary would write beside its replication.
+        if (server.Flavor == ServerFlavor.MariaDb && server.Risks.Any(risk => risk.Setting == "event_scheduler"))
+        {
+            yield return new(
+                LackCode.PrivilegedAccounts,
+                "The server runs scheduled events that the manager cannot disable.",
+                "Grant EVENT and SET USER to the manager's account.",
+                [server.Key]
+            );
+        }
+
         if (server.Risks.Any(risk => risk.Setting == "default_transaction_read_only"))
         {
             yield return new(

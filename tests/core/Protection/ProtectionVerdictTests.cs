@@ -393,6 +393,13 @@ public sealed class ProtectionVerdictTests
             [1],
             "RESET"
         ),
+        ["events cannot be disabled"] = new(
+            ServerFlavor.MariaDb,
+            f => f.Risk(1, "event_scheduler", "ON"),
+            "privileged-accounts",
+            [1],
+            "EVENT"
+        ),
         ["loss is only minimized"] = new(
             ServerFlavor.MariaDb,
             f => f with { Gate = new() },

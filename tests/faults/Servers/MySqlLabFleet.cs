@@ -108,6 +108,8 @@ internal sealed class MySqlLabFleet : LabFleet
         if (round.IsProtected)
         {
             await primary.ExecuteAsync($"GRANT SELECT ON mysql.* TO {_topology.ManagerUser}");
+            var definers = round.Engine == LabEngine.MariaDb ? "SET USER" : "SET_ANY_DEFINER, SYSTEM_USER";
+            await primary.ExecuteAsync($"GRANT EVENT, {definers} ON *.* TO {_topology.ManagerUser}");
         }
 
         await primary.ExecuteAsync($"CREATE TABLE {Schema}{BulkTable} (id BIGINT PRIMARY KEY, filler TEXT NOT NULL)");
