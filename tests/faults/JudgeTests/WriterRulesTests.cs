@@ -61,5 +61,25 @@ public sealed class WriterRulesTests
     public void Commits_count_even_if_the_server_calls_itself_read_only() =>
         Assert.Equal("TwoPrimaries", Judge(Facts(21) with { Acknowledged = Split.Acknowledged }));
 
+    [Theory]
+    [InlineData(49, 51, "")]
+    [InlineData(53, 51, "TwoPrimaries TwoPrimaries")]
+    [InlineData(45, 47, "TwoPrimaries")]
+    public void A_commit_between_two_looks_dates_a_promotion_for_both_servers(
+        int lastOfNew,
+        int firstOfOld,
+        string expected
+    )
+    {
+        var facts = Facts(21) with { Acknowledged = [.. Rows(New, 22, lastOfNew), .. Rows(Old, firstOfOld, 99)] };
+        var back = new Promotion(New, Old, At(55)) { NotBefore = At(50) };
+        facts = facts with
+        {
+            Round = facts.Round with { ExpectsSelfFencing = true },
+            Promotions = [.. facts.Promotions, back.DateBy(facts.Acknowledged)],
+        };
+        Assert.Equal(expected, Judge(facts));
+    }
+
     private static string Judge(RoundFacts facts) => WriterRules.Judge(facts).Kinds();
 }

@@ -1,4 +1,5 @@
 using Ham4Db.Faults.Tests.Manager;
+using Ham4Db.Faults.Tests.Workload;
 
 namespace Ham4Db.Faults.Tests.Judging;
 
@@ -10,9 +11,20 @@ internal sealed record Reign(string Server, Span Sure);
 /// <summary>The primary role moved: a replica became a writable primary.</summary>
 /// <param name="From">The host that had the role.</param>
 /// <param name="To">The host that got it.</param>
-/// <param name="At">When the judge saw it.</param>
+/// <param name="At">When the judge or a client first saw it.</param>
 /// <param name="IsByOperator">The lab did it with SQL.</param>
-internal sealed record Promotion(string From, string To, TimeSpan At, bool IsByOperator = false);
+internal sealed record Promotion(string From, string To, TimeSpan At, bool IsByOperator = false)
+{
+    /// <summary>The last time at which the server is known to have been no primary; null if that is unknown.</summary>
+    public TimeSpan? NotBefore { get; init; }
+
+    /// <summary>Dates it by a commit between two looks of the judge. The former primary's time ends that much earlier too.</summary>
+    public Promotion DateBy(IEnumerable<Acknowledged> rows) =>
+        this with
+        {
+            At = rows.Where(row => row.Server == To && row.SentAt >= NotBefore).Select(row => row.At).Append(At).Min(),
+        };
+}
 
 /// <summary>The server that had the primary role was made read-only.</summary>
 internal sealed record Fence(string Server, TimeSpan At);

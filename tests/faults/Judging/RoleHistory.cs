@@ -14,6 +14,7 @@ internal sealed class RoleHistory(string firstPrimary, Story story)
     private readonly List<Promotion> _promotions = [];
     private readonly List<Fence> _fences = [];
     private readonly Dictionary<string, (Sight Sight, int WritableStarts)> _last = [];
+    private readonly Dictionary<string, TimeSpan> _askedAt = [];
     private TimeSpan _appointedAt;
 
     /// <summary>The host that has the primary role, whether or not it is up.</summary>
@@ -48,7 +49,7 @@ internal sealed class RoleHistory(string firstPrimary, Story story)
             {
                 Reigns = [.. _endedReigns, .. _reigns.Values],
                 Followings = [.. _endedFollowings, .. _followings.Values],
-                Promotions = [.. _promotions],
+                Promotions = [.. _promotions.Select(promotion => promotion.DateBy(facts.Acknowledged))],
                 Fences = [.. _fences],
             };
         }
@@ -101,6 +102,7 @@ internal sealed class RoleHistory(string firstPrimary, Story story)
             {
                 NoteChange(server, last.Sight.Status, sight.Status, question.To);
             }
+            _askedAt[server] = question.From;
             NoteReign(server, sight, question);
             NoteFollowing(server, sight, question);
         }
@@ -112,7 +114,7 @@ internal sealed class RoleHistory(string firstPrimary, Story story)
     {
         if (server != Primary && !IsPrimary(before) && IsPrimary(now))
         {
-            _promotions.Add(new Promotion(Primary, server, at));
+            _promotions.Add(new Promotion(Primary, server, at) { NotBefore = _askedAt.GetValueOrDefault(server, at) });
             Primary = server;
         }
         else if (server == Primary && IsPrimary(before) && !IsPrimary(now))
