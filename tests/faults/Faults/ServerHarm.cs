@@ -78,7 +78,7 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
         switch (fault.Kind)
         {
             case FaultKind.Kill or FaultKind.PowerCut or FaultKind.OldCopy:
-                _copy?.Restore();
+                RestoreCopy();
                 await StartAsync(story);
                 break;
             case FaultKind.Restart:
@@ -113,6 +113,17 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
                 await Waits.ForAsync(IsBinaryLogFreeAsync, DiskRetry);
                 break;
         }
+    }
+
+    private void RestoreCopy()
+    {
+        // Its agent may have rejoined it meanwhile, and nobody restores the files of a running server.
+        if (_copy is not null && server is PostgreSqlLabServer)
+        {
+            server.Kill();
+        }
+
+        _copy?.Restore();
     }
 
     private async Task<bool> IsBinaryLogFreeAsync()
