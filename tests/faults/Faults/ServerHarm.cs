@@ -78,7 +78,7 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
         switch (fault.Kind)
         {
             case FaultKind.Kill or FaultKind.PowerCut or FaultKind.OldCopy:
-                RestoreCopy();
+                await RestoreCopyAsync();
                 await StartAsync(story);
                 break;
             case FaultKind.Restart:
@@ -115,12 +115,12 @@ internal sealed class ServerHarm(Round round, LabFleet fleet, LabServer server)
         }
     }
 
-    private void RestoreCopy()
+    private async Task RestoreCopyAsync()
     {
         // Its agent may have rejoined it meanwhile, and nobody restores the files of a running server.
-        if (_copy is not null && server is PostgreSqlLabServer)
+        if (_copy is not null && server is PostgreSqlLabServer { Node: { IsRunning: true } node })
         {
-            server.Kill();
+            await node.StopAsync();
         }
 
         _copy?.Restore();
