@@ -39,6 +39,7 @@ internal sealed partial class MySqlSession
     private async Task SwitchEventsOnAsync(IReadOnlyList<ScheduledEvent> events, CancellationToken cancellationToken)
     {
         List<string> problems = [];
+        List<ScheduledEvent> due = [];
         var stored = _storedEvents
             .Where(e => e.IsEnabled is not null)
             .ToLookup(e => (e.Id, e.Altered), e => e.IsEnabled);
@@ -51,13 +52,37 @@ internal sealed partial class MySqlSession
                     $"{next.Quoted}: it was not seen on a primary since it was changed, so whether it was enabled is unknown"
                 );
             }
-            else if (wasOn && await AlterAsync(next, "ENABLE", cancellationToken) is { } refused)
+            else if (wasOn)
             {
-                problems.Add(refused);
+                due.Add(next);
             }
         }
 
+        if (due.Count > 0)
+        {
+            problems.AddRange(await EnableAsync(due, cancellationToken));
+        }
+
         Tell("These events are disabled", problems);
+    }
+
+    // A logged ALTER EVENT is a commit. It would wait for the replicas that its own recovery has yet to connect.
+    private async Task<List<string>> EnableAsync(List<ScheduledEvent> events, CancellationToken cancellationToken)
+    {
+        var waiting = await SemiSyncSwitch.EnabledAsync(
+            connection,
+            SemiSyncSwitch.Source,
+            options.OperationTimeout,
+            cancellationToken
+        );
+        if (waiting.Count == 0)
+        {
+            return await AlterAllAsync(events, "ENABLE", cancellationToken);
+        }
+
+        var problems = await AlterUnloggedAsync(events, "ENABLE", cancellationToken);
+        _ = new EventAnnouncement(opener, options, probe.Events).RunAsync(Key, events);
+        return problems;
     }
 
     /// <summary>Only here, so that nothing is written that others lack. MySQL keeps events from writing by super_read_only, under which they cannot be changed either.</summary>
@@ -79,20 +104,23 @@ internal sealed partial class MySqlSession
         {
             return;
         }
+        var problems = await AlterUnloggedAsync(events.Where(e => e.IsOn), "DISABLE ON SLAVE", cancellationToken);
+        probe.Events.Follow(
+            (await RunAsync("listing scheduled events", ScheduledEvents.List, cancellationToken)).Tables[0]
+        );
+        Tell("These events are still enabled", problems);
+    }
+
+    private async Task<List<string>> AlterUnloggedAsync(
+        IEnumerable<ScheduledEvent> events,
+        string how,
+        CancellationToken cancellationToken
+    )
+    {
         await RunAsync("disabling binary logging", "SET SESSION sql_log_bin = 0", cancellationToken);
-        List<string> problems = [];
         try
         {
-            foreach (var next in events.Where(e => e.IsOn))
-            {
-                if (await AlterAsync(next, "DISABLE ON SLAVE", cancellationToken) is { } refused)
-                {
-                    problems.Add(refused);
-                }
-            }
-            probe.Events.Follow(
-                (await RunAsync("listing scheduled events", ScheduledEvents.List, cancellationToken)).Tables[0]
-            );
+            return await AlterAllAsync(events, how, cancellationToken);
         }
         finally
         {
@@ -101,8 +129,24 @@ internal sealed partial class MySqlSession
                 await RunAsync("enabling binary logging", "SET SESSION sql_log_bin = 1", CancellationToken.None);
             }
         }
+    }
 
-        Tell("These events are still enabled", problems);
+    private async Task<List<string>> AlterAllAsync(
+        IEnumerable<ScheduledEvent> events,
+        string how,
+        CancellationToken cancellationToken
+    )
+    {
+        List<string> problems = [];
+        foreach (var next in events)
+        {
+            if (await AlterAsync(next, how, cancellationToken) is { } refused)
+            {
+                problems.Add(refused);
+            }
+        }
+
+        return problems;
     }
 
     /// <summary>Changes one event and leaves it with its definer: whoever changes it without saying so becomes its owner.</summary>

@@ -104,9 +104,52 @@ public sealed class EventTests
         Assert.DoesNotContain((await lab.ProbeAsync(lab.Replica)).Risks, risk => risk.Setting == "event_scheduler");
     }
 
-    private static async Task<Lab> StartAsync(Flavor flavor, string rights)
+    [Theory]
+    [InlineData(Flavor.MariaDb, "EVENT, SET USER", "master")]
+    [InlineData(Flavor.MySql, "EVENT, SET_ANY_DEFINER, SYSTEM_USER", "source")]
+    public async Task Events_are_enabled_before_a_replica_can_acknowledge_that(
+        Flavor flavor,
+        string rights,
+        string side
+    )
     {
-        var lab = await Lab.StartAsync(flavor, semiSync: false, settings: ["event-scheduler=ON"]);
+        const string Version = "SELECT CONCAT(LAST_ALTERED) FROM information_schema.EVENTS WHERE EVENT_NAME = 'on_'";
+        await using var lab = await StartAsync(flavor, rights, semiSync: true);
+        await lab.ProbeAsync(lab.Primary);
+        await using var old = await lab.SessionAsync(lab.Primary);
+        await using var next = await lab.SessionAsync(lab.Replica);
+        await old.SetReadOnlyAsync(readOnly: true, Token);
+        await old.SetEventsAsync(enabled: false, Token);
+
+        // A running event ends, and the next change gets another second as its version.
+        await Task.Delay(Lab.Second, Token);
+        Assert.True(
+            await next.WaitForGtidSetAsync((await old.ProbeAsync(Token)).ExecutedGtidSet, Lab.Second * 10, Token)
+        );
+        await next.ResetReplicationAsync(Token);
+        await lab.Replica.ExecuteAsync($"SET GLOBAL rpl_semi_sync_{side}_timeout = 3600000", Token);
+        await next.SetSemiSyncSourceAsync(enabled: true, Token);
+        await next.SetReadOnlyAsync(readOnly: false, Token);
+
+        await next.SetEventsAsync(enabled: true, Token);
+
+        Assert.Contains("on_: ENABLED, boss@%", await EventsAsync(lab.Replica));
+        await old.SetSemiSyncSourceAsync(enabled: false, Token);
+        await old.SetSemiSyncReplicaAsync(enabled: true, Token);
+        await old.RepointAsync(
+            Lab.Key(lab.Replica),
+            new RepointOptions(new(lab.Topology.ReplicationUser, lab.Topology.ReplicationPassword), WasPrimary: true),
+            Token
+        );
+        await old.StartReplicationAsync(Token);
+        await Lab.EventuallyAsync("both have the same version", async () =>
+            await lab.Primary.QueryAsync<string>(Version, Token) == await lab.Replica.QueryAsync<string>(Version, Token)
+        );
+    }
+
+    private static async Task<Lab> StartAsync(Flavor flavor, string rights, bool semiSync = false)
+    {
+        var lab = await Lab.StartAsync(flavor, semiSync: semiSync, settings: ["event-scheduler=ON"]);
         var schema = lab.Topology.DemoSchema;
         const string Job =
             "ON SCHEDULE EVERY 1 SECOND {0} DO INSERT INTO {1}.writes (id, token) VALUES (@@global.server_id, UUID_SHORT())";
