@@ -1,7 +1,5 @@
 using Ham4Db.Core.Gtid;
-using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Common;
 using Ham4Db.Functions.State.Clusters;
 
 namespace Ham4Db.Functions.Recovery.Rejoin;
