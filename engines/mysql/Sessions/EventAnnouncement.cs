@@ -33,7 +33,7 @@ internal sealed class EventAnnouncement(ConnectionOpener opener, MySqlEngineOpti
         catch (Exception exception)
             when (exception is MySqlException or InstanceUnreachableException or OperationCanceledException)
         {
-            // The events run. The next promotion reports those that it does not recognize.
+            // The next promotion reports the events that it does not recognize.
         }
     }
 
@@ -45,10 +45,10 @@ internal sealed class EventAnnouncement(ConnectionOpener opener, MySqlEngineOpti
     {
         await AwaitAcknowledgerAsync(connection, cancellationToken);
 
-        // A fence or an operator may have disabled some during the wait.
+        // An operator may have disabled some during the wait.
         var running = ScheduledEvents
             .Read(await ListAsync(connection, cancellationToken))
-            .Where(one => one.IsOn)
+            .Where(one => one.IsOn || one.IsFromSource)
             .IntersectBy(enabled.Select(one => one.Id), one => one.Id);
         foreach (var next in running)
         {

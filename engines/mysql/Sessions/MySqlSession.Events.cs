@@ -80,7 +80,13 @@ internal sealed partial class MySqlSession
             return await AlterAllAsync(events, "ENABLE", cancellationToken);
         }
 
-        var problems = await AlterUnloggedAsync(events, "ENABLE", cancellationToken);
+        // An account without BINLOG ADMIN cannot skip the log, so its events start with the announcement.
+        var unlogging = await connection.QueryAsync(
+            "SET SESSION sql_log_bin = 0",
+            options.OperationTimeout,
+            cancellationToken
+        );
+        var problems = unlogging.Error is null ? await AlterUnloggedAsync(events, "ENABLE", cancellationToken) : [];
         _ = new EventAnnouncement(opener, options, probe.Events).RunAsync(Key, events);
         return problems;
     }

@@ -106,15 +106,25 @@ public sealed class EventTests
 
     [Theory]
     [InlineData(Flavor.MariaDb, "EVENT, SET USER", "master")]
+    [InlineData(Flavor.MariaDb, "EVENT, SET USER", "master", false)]
     [InlineData(Flavor.MySql, "EVENT, SET_ANY_DEFINER, SYSTEM_USER", "source")]
-    public async Task Events_are_enabled_before_a_replica_can_acknowledge_that(
+    public async Task Enabling_events_does_not_wait_for_a_replica(
         Flavor flavor,
         string rights,
-        string side
+        string side,
+        bool maySkipLog = true
     )
     {
         const string Version = "SELECT CONCAT(LAST_ALTERED) FROM information_schema.EVENTS WHERE EVENT_NAME = 'on_'";
         await using var lab = await StartAsync(flavor, rights, semiSync: true);
+        if (!maySkipLog)
+        {
+            await lab.Replica.ExecuteAsync(
+                $"SET STATEMENT sql_log_bin = 0 FOR REVOKE BINLOG ADMIN ON *.* FROM '{lab.Topology.ManagerUser}'@'%'",
+                Token
+            );
+        }
+
         await lab.ProbeAsync(lab.Primary);
         await using var old = await lab.SessionAsync(lab.Primary);
         await using var next = await lab.SessionAsync(lab.Replica);
@@ -133,7 +143,7 @@ public sealed class EventTests
 
         await next.SetEventsAsync(enabled: true, Token);
 
-        Assert.Contains("on_: ENABLED, boss@%", await EventsAsync(lab.Replica));
+        Assert.Equal(maySkipLog, (await EventsAsync(lab.Replica)).Contains("on_: ENABLED, boss@%"));
         await old.SetSemiSyncSourceAsync(enabled: false, Token);
         await old.SetSemiSyncReplicaAsync(enabled: true, Token);
         await old.RepointAsync(
@@ -142,6 +152,9 @@ public sealed class EventTests
             Token
         );
         await old.StartReplicationAsync(Token);
+        await Lab.EventuallyAsync("it is enabled", async () =>
+            (await EventsAsync(lab.Replica)).Contains("on_: ENABLED, boss@%")
+        );
         await Lab.EventuallyAsync("both have the same version", async () =>
             await lab.Primary.QueryAsync<string>(Version, Token) == await lab.Replica.QueryAsync<string>(Version, Token)
         );
