@@ -24,9 +24,11 @@ internal static class GsCtlQuery
         var section = Section.None;
         var refused = false;
         var (hasState, hasSenders, hasReceiver) = (false, false, false);
-        foreach (var raw in text.AsSpan().EnumerateLines())
+
+        // EnumerateLines would also split at Unicode separators, which gs_ctl never prints.
+        foreach (var range in text.AsSpan().Split('\n'))
         {
-            var line = raw.Trim();
+            var line = text.AsSpan(range).Trim();
             if (line.IsEmpty)
             {
                 continue;

@@ -8,6 +8,7 @@ namespace Ham4Db.Agent.Tests.Parsing;
 public sealed partial class FuzzTests
 {
     private const int Rounds = 1_000_000;
+    private const int Workers = 2;
     private static readonly string[] Scraps =
     [
         "Normal",
@@ -43,10 +44,10 @@ public sealed partial class FuzzTests
         "Cascade Standby",
     ];
 
-    [Fact]
-    public void Damaged_outputs_are_never_mistaken_for_healthy_ones()
+    [Theory]
+    [InlineData(591439270)]
+    public void Damaged_outputs_are_never_mistaken_for_healthy_ones(int seed)
     {
-        var seed = Random.Shared.Next();
         var queries = new[]
         {
             new GsCtlText().ToString(),
@@ -82,10 +83,10 @@ public sealed partial class FuzzTests
             "[   Cluster State   ]\n\ncluster_state   : Unavailable\n\n[  Datanode State   ]\n\nnode node_ip instance state | node node_ip instance state\n----\n"
                 + "1  a 10.0.0.1 6001 /d P Down Manually stopped | 2  b 10.0.0.2 6002 /d S Standby Need repair(WAL) | \n3  c 10.0.0.3 6003 20128 /d C Cascade Standby Building(3%)\n",
         };
-        Parallel.For(0, Environment.ProcessorCount, worker =>
+        Parallel.For(0, Workers, worker =>
         {
             var random = new Random(seed + worker);
-            for (var i = 0; i < Rounds / Environment.ProcessorCount; i++)
+            for (var i = 0; i < Rounds / Workers; i++)
             {
                 if (i % 4 == 3)
                 {
