@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -36,6 +37,12 @@ internal sealed record ScheduledEvent(
         Definer.LastIndexOf('@') is >= 0 and var at
             ? $"{Quote(Definer[..at])}@{Quote(Definer[(at + 1)..])}"
             : Quote(Definer);
+
+    /// <summary>Whether it has not been altered since the given version, which this server need not have received.</summary>
+    public bool IsNoNewerThan(string version) =>
+        decimal.TryParse(Altered, CultureInfo.InvariantCulture, out var own)
+        && decimal.TryParse(version, CultureInfo.InvariantCulture, out var other)
+        && own <= other;
 
     private static string Quote(string name) => $"`{name.Replace("`", "``", StringComparison.Ordinal)}`";
 }

@@ -58,7 +58,7 @@ internal sealed class ScheduledEvents
     /// <summary>Whether an event was on where it last ran; null when it was not seen there since it was changed.</summary>
     public bool? WasOn(ScheduledEvent one) =>
         _known.TryGetValue((one.Schema, one.Name, one.Created), out var known)
-        && (known.Altered == one.Altered || known.AlteredByUs == one.Altered)
+        && (one.IsNoNewerThan(known.Altered) || known.AlteredByUs == one.Altered)
             ? known.IsOn
             : null;
 

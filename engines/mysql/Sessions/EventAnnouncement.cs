@@ -7,8 +7,8 @@ using MySqlConnector;
 namespace Ham4Db.Engines.MySql.Sessions;
 
 /// <summary>
-/// Writes to a new primary's binary log that its events were enabled, once a replica can acknowledge that. The replicas
-/// then have the same version of each event, by which the next promotion recognizes it.
+/// Writes to a new primary's binary log that its events were enabled, once a replica can acknowledge that. That disables
+/// them on the former primary, and gives it the same version of each.
 /// </summary>
 internal sealed class EventAnnouncement(ConnectionOpener opener, MySqlEngineOptions options, ScheduledEvents known)
 {
@@ -33,7 +33,7 @@ internal sealed class EventAnnouncement(ConnectionOpener opener, MySqlEngineOpti
         catch (Exception exception)
             when (exception is MySqlException or InstanceUnreachableException or OperationCanceledException)
         {
-            // The next promotion reports the events that it does not recognize.
+            // The replicas keep an earlier version, which the next promotion recognizes too.
         }
     }
 

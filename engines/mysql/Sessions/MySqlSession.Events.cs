@@ -40,12 +40,11 @@ internal sealed partial class MySqlSession
     {
         List<string> problems = [];
         List<ScheduledEvent> due = [];
-        var stored = _storedEvents
-            .Where(e => e.IsEnabled is not null)
-            .ToLookup(e => (e.Id, e.Altered), e => e.IsEnabled);
+        var stored = _storedEvents.Where(e => e.IsEnabled is not null).ToLookup(e => e.Id);
         foreach (var next in events.Where(e => e.IsFromSource))
         {
-            var state = probe.Events.WasOn(next) ?? stored[(next.Id, next.Altered)].FirstOrDefault();
+            var state = probe.Events.WasOn(next)
+                ?? stored[next.Id].FirstOrDefault(known => next.IsNoNewerThan(known.Altered))?.IsEnabled;
             if (state is not { } wasOn)
             {
                 problems.Add(

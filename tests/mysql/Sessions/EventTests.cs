@@ -160,6 +160,34 @@ public sealed class EventTests
         );
     }
 
+    [Theory]
+    [InlineData(Flavor.MariaDb, "EVENT, SET USER")]
+    [LongData(Flavor.MySql, "EVENT, SET_ANY_DEFINER, SYSTEM_USER")]
+    public async Task An_event_that_the_primary_enabled_without_logging_it_moves_with_the_role(
+        Flavor flavor,
+        string rights
+    )
+    {
+        await using var lab = await StartAsync(flavor, rights);
+
+        // Versions have a resolution of one second.
+        await Task.Delay(Lab.Second, Token);
+        await lab.Primary.ExecuteAsync(
+            $"SET sql_log_bin = 0; ALTER DEFINER = boss@'%' EVENT {lab.Topology.DemoSchema}.on_ ENABLE; SET sql_log_bin = 1",
+            Token
+        );
+        await lab.ProbeAsync(lab.Primary);
+        await using var next = await lab.SessionAsync(lab.Replica);
+        await next.StopReceiverAsync(Token);
+        Assert.True(await next.WaitForRelayLogAppliedAsync(Lab.Second * 10, Token));
+        await next.ResetReplicationAsync(Token);
+        await next.SetReadOnlyAsync(readOnly: false, Token);
+
+        await next.SetEventsAsync(enabled: true, Token);
+
+        Assert.Contains("on_: ENABLED, boss@%", await EventsAsync(lab.Replica));
+    }
+
     private static async Task<Lab> StartAsync(Flavor flavor, string rights, bool semiSync = false)
     {
         var lab = await Lab.StartAsync(flavor, semiSync: semiSync, settings: ["event-scheduler=ON"]);
