@@ -80,7 +80,9 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
         {
             return new OwnTransactions(0, AreBeforeRestart: true, $"it has no transaction {place}")
             {
-                ReachesFork = !order.StartedBehind && part.End > fork,
+                ReachesFork =
+                    !order.StartedBehind
+                    && (part.End > fork || await EndsAtAsync(old.Key, own.Timeline, fork, cancellationToken)),
             };
         }
         var since =
@@ -203,5 +205,28 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
     {
         var line = new string([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);
         return line.Length <= 100 ? line : line[..100];
+    }
+
+    // Seen from the fork, WAL that ends exactly there looks like that of an older copy. Its last records tell them apart.
+    private async Task<bool> EndsAtAsync(
+        InstanceKey key,
+        uint timeline,
+        ulong fork,
+        CancellationToken cancellationToken
+    )
+    {
+        const ulong SmallestSegment = 1 << 20;
+        const ulong LongestTail = 64 << 10;
+        var from = fork - 1 - Math.Min((fork - 1) % SmallestSegment, LongestTail);
+        try
+        {
+            var tail = await Client.ReadLogAsync(AgentOf(key), timeline, from, ReadTime, cancellationToken);
+            return tail is { Whole: true, Records: > 0 } && tail.End == fork;
+        }
+        catch (InstanceOperationException)
+        {
+            // The loss then stays possible, which must not hold up the rejoin.
+            return false;
+        }
     }
 }

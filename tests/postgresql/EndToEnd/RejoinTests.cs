@@ -72,6 +72,20 @@ public sealed class RejoinTests
     }
 
     [Fact]
+    public async Task One_that_died_idle_rules_out_the_possible_loss()
+    {
+        await using var fleet = await StartAsync(Two with { ExtraSettings = ["fsync = on"] });
+        using var agent = await BesideAsync(fleet, 0);
+        fleet.Topology.Primary.Kill();
+        await fleet.WaitForRecoveryAsync(Patience);
+
+        await WaitForRejoinAsync(fleet);
+
+        var loss = (await fleet.StateAsync()).LastRecovery!.Plan!.Loss;
+        Assert.StartsWith("Nothing was lost", loss.Description, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task One_with_a_transaction_of_its_own_is_stopped_and_shown_until_a_person_asks_for_it()
     {
         await using var fleet = await StartAsync(Two);
