@@ -38,6 +38,13 @@ public sealed class ClusterMonitor(
     /// <summary>Whether no instance has answered its latest probe.</summary>
     public bool SeesNothing => cluster.Instances.Values.All(instance => instance.Failures > 0);
 
+    /// <summary>Whether the primary has only just stopped responding. Another manager would begin its tolerance again.</summary>
+    public bool IsTimingOutage =>
+        cluster.Instances.Values.Any(instance =>
+            instance.Outage is { WasPrimary: true } outage
+            && time.GetSteadyNow() - outage.Since < TimeSpan.FromMinutes(1)
+        );
+
     /// <summary>A monitor that knows nothing yet.</summary>
     public static ClusterMonitor Create(IServiceProvider services, string id)
     {

@@ -41,6 +41,9 @@ public sealed class Prober(
     /// <summary>Whether there are servers to watch and not one of them answers.</summary>
     public bool SeesNothing => !_monitors.IsEmpty && _monitors.Values.All(monitor => monitor.SeesNothing);
 
+    /// <summary>Whether a change of the manager would delay a failover.</summary>
+    public bool IsTimingOutage => _monitors.Values.Any(monitor => monitor.IsTimingOutage);
+
     /// <summary>Does what is due within one second. Work that takes longer goes on beside the next ticks.</summary>
     public async Task TickAsync(DurableTaskClient client, CancellationToken cancellationToken)
     {

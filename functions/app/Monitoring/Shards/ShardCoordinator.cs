@@ -73,6 +73,7 @@ public sealed class ShardCoordinator(
         foreach (
             var run in held.Where(run => !managers.IsLeftByOthers(run.Index))
                 .Skip(ShardBalance.Share(board.Count, managers.Working.Count()))
+                .Where(run => run.MayMove)
         )
         {
             run.Release();

@@ -44,6 +44,9 @@ internal sealed class ShardWorker(
     /// <summary>Whether nothing of the shard has answered for a while.</summary>
     public bool SeesNothing => _blindSince is { } since && time.GetElapsedTime(since) > LongestBlind;
 
+    /// <summary>Whether the shard may move to another manager merely to balance the load.</summary>
+    public bool MayMove => !prober.IsTimingOutage;
+
     /// <summary>Ends when the shard is not probed here any more.</summary>
     public Task Ended => _ended.Task;
 
@@ -82,7 +85,7 @@ internal sealed class ShardWorker(
             {
                 var next = NextSecond();
                 board.Look(_stop.Token);
-                var isOffer = time.GetElapsedTime(offered) > OfferEvery;
+                var isOffer = time.GetElapsedTime(offered) > OfferEvery && MayMove;
                 if (isOffer)
                 {
                     offered = time.GetTimestamp();
