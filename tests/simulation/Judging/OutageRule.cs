@@ -28,7 +28,7 @@ internal sealed class OutageRule(Truth truth)
             return;
         }
 
-        var strikes = truth.StrikesSince(truth.LastCommitAt - Aftermath).ToList();
+        var strikes = truth.StrikesSince(truth.LastCommitAt - Aftermath).Where(strike => !IsAbsorbed(strike)).ToList();
         if (IsClusterUnharmed(strikes))
         {
             JudgeUnharmed(outage, strikes);
@@ -43,6 +43,12 @@ internal sealed class OutageRule(Truth truth)
             );
         }
     }
+
+    // A server that stays down excuses no further outage once a protected cluster works without it.
+    private bool IsAbsorbed(Strike strike) =>
+        truth.Setup.IsProtected
+        && strike is { Kind: FaultKind.KillServer or FaultKind.PowerFailure, EndedAt: null }
+        && truth.LastCommitAt - strike.BeganAt > Aftermath;
 
     private bool IsClusterUnharmed(List<Strike> recent) =>
         !recent.Exists(strike => strike.HitsCluster)

@@ -12,6 +12,9 @@ internal sealed class ScenarioDrawer(Dice dice)
     /// <summary>The seeds from this one on draw protected clusters whose manager fails during a change of the primary.</summary>
     public const int FirstInterruptedSeed = 300_000_000;
 
+    /// <summary>The seeds from this one on draw protected clusters in which a part stays down while others fail.</summary>
+    public const int FirstDegradedSeed = 400_000_000;
+
     // The managers read a router each second.
     private const int RouterGapLead = 2000;
 
@@ -20,6 +23,7 @@ internal sealed class ScenarioDrawer(Dice dice)
         var drawer = new ScenarioDrawer(new Dice(seed));
         var scenario = seed switch
         {
+            >= FirstDegradedSeed => drawer.DrawDegraded(seed),
             >= FirstInterruptedSeed => drawer.DrawInterrupted(seed),
             >= FirstRecommendedSeed => drawer.DrawRecommended(seed),
             >= FirstPlacedSeed => drawer.DrawPlaced(seed),
@@ -50,6 +54,12 @@ internal sealed class ScenarioDrawer(Dice dice)
     {
         var setup = dice.Chance(30) ? DrawRecommendedSetup() : DrawProtected(dice.OneOf(Enum.GetValues<SimEngine>()));
         return new(seed, setup, new InterruptionDrawer(dice, setup).Draw());
+    }
+
+    private Scenario DrawDegraded(int seed)
+    {
+        var setup = dice.Chance(50) ? DrawRecommendedSetup() : DrawProtected(dice.OneOf(Enum.GetValues<SimEngine>()));
+        return new(seed, setup, new DegradationDrawer(dice, setup).Draw());
     }
 
     private Setup DrawRecommendedSetup() =>
