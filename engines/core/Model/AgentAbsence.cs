@@ -11,13 +11,16 @@ public static class AgentAbsence
             return false;
         }
 
-        var hasReceiver = topology
-            .ReplicasOf(member.Key)
-            .Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true });
-        return hasReceiver
+        return HasReceiver(topology, member)
             || (
-                topology.SourceOf(member.Key) is { IsLastCheckValid: true } source
+                topology.SourceOf(member.Key) is { } source
+                && (source.IsLastCheckValid || (source.LacksAgent && HasReceiver(topology, source)))
                 && source.Snapshot.Replicas.Contains(member.Key)
             );
     }
+
+    private static bool HasReceiver(ClusterTopology topology, ClusterMember source) =>
+        topology
+            .ReplicasOf(source.Key)
+            .Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true });
 }
