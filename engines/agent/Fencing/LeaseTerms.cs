@@ -7,13 +7,15 @@ namespace Ham4Db.Agent.Fencing;
 /// <param name="IsUnopposed">The manager knows of no failover, but cannot speak for the others without its store.</param>
 /// <param name="HasStandbySite">A site can be promoted without the knowledge of this server's witnesses.</param>
 /// <param name="HasSilentSite">The manager reaches no server of a standby site.</param>
+/// <param name="HasCurrentTerm">A manager without its store knows of no failover, and neither does a majority of the agents.</param>
 internal sealed record LeaseTerms(
     string? Verdict,
     IReadOnlyList<LeaseReplica>? Replicas = null,
     int Members = 0,
     bool IsUnopposed = false,
     bool HasStandbySite = false,
-    bool HasSilentSite = false
+    bool HasSilentSite = false,
+    bool HasCurrentTerm = false
 )
 {
     public const string Granted = "granted";

@@ -209,7 +209,10 @@ internal sealed class WriteLease(AgentOptions options, StoredLease stored, TimeP
 
             // A restart undoes the stop of a receiver, so it must not wake a primary that may have a successor by now.
             var mayConfirm =
-                !State.IsSuspended || IsGranted || source.Process == _processes.GetValueOrDefault(name, source.Process);
+                !State.IsSuspended
+                || IsGranted
+                || (IsUndisputed && Answers.Exists(terms => terms.HasCurrentTerm))
+                || source.Process == _processes.GetValueOrDefault(name, source.Process);
             if (State.Witnesses.Contains(witness) && mayConfirm)
             {
                 _confirmations[name] = askedAt;

@@ -129,25 +129,11 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client, TimePr
         ClusterState state,
         IReadOnlyCollection<InstanceKey> members,
         TimeSpan timeout
-    )
-    {
-        var started = time.GetTimestamp();
-        Dictionary<InstanceKey, ClusterState?> answers = [];
-        var asking = members.Select(async key => (key, await CallAsync(clusterId, key, new KeptTerm(), timeout)));
-        await foreach (var answered in Task.WhenEach(asking))
-        {
-            if (await answered is (var key, { } kept))
-            {
-                answers[key] = Unpack(kept);
-            }
-            if (TermCopy.FindNewest(answers) is not null)
-            {
-                break;
-            }
-        }
-        _askedAt[clusterId] = started;
-        return TermCopy.FindLatest(answers, state);
-    }
+    ) => TermCopy.FindLatest(await AskUntilMajorityAsync(clusterId, members, timeout), state);
+
+    /// <summary>Reads the newest copy; null unless a majority of its members has answered.</summary>
+    public async Task<ClusterState?> ReadFromMajorityAsync(string clusterId, ClusterState state) =>
+        TermCopy.FindNewest(await AskUntilMajorityAsync(clusterId, TermCopy.MembersOf(state), ReadTimeout));
 
     // A plan repeats itself for every replica, and an agent takes only short messages.
     private static ByteString Pack(ClusterState copy)
@@ -184,6 +170,30 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client, TimePr
         {
             return null;
         }
+    }
+
+    private async Task<Dictionary<InstanceKey, ClusterState?>> AskUntilMajorityAsync(
+        string clusterId,
+        IReadOnlyCollection<InstanceKey> members,
+        TimeSpan timeout
+    )
+    {
+        var started = time.GetTimestamp();
+        Dictionary<InstanceKey, ClusterState?> answers = [];
+        var asking = members.Select(async key => (key, await CallAsync(clusterId, key, new KeptTerm(), timeout)));
+        await foreach (var answered in Task.WhenEach(asking))
+        {
+            if (await answered is (var key, { } kept))
+            {
+                answers[key] = Unpack(kept);
+            }
+            if (TermCopy.FindNewest(answers) is not null)
+            {
+                break;
+            }
+        }
+        _askedAt[clusterId] = started;
+        return answers;
     }
 
     private async Task<KeptTerm?> CallAsync(string clusterId, InstanceKey key, KeptTerm request, TimeSpan timeout)

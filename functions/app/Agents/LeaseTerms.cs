@@ -9,6 +9,9 @@ internal sealed record LeaseTerms(LeaseVerdict Verdict, IReadOnlyList<LeaseRepli
     /// <summary>This manager withholds the lease only because it has no store. The lease holds if no manager opposes it.</summary>
     public bool IsUnopposed { get; init; }
 
+    /// <summary>A majority of the agents knows of no failover either, so a witness that has restarted may count again.</summary>
+    public bool HasCurrentTerm { get; init; }
+
     /// <summary>A site can be promoted without the knowledge of the primary's witnesses.</summary>
     public bool HasStandbySite { get; init; }
 

@@ -154,6 +154,40 @@ public sealed class WriteLeaseTests
     }
 
     [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(false, false, false)]
+    [InlineData(true, true, false)]
+    public void A_manager_without_its_store_vouches_for_a_restarted_replica_only_with_the_current_term(
+        bool hasCurrentTerm,
+        bool isDisputed,
+        bool holds
+    )
+    {
+        var lease = LeaseOf(2);
+        lease.HearReplica("0", "", _time.GetTimestamp(), Primary with { Process = "first" });
+        _time.Advance(TimeSpan.FromSeconds(5));
+        lease.Change(state => state with { IsSuspended = true });
+        var withheld = new LeaseTerms(LeaseTerms.Withheld);
+        lease.HearManager(
+            Managers[0],
+            _time.GetTimestamp(),
+            withheld with
+            {
+                IsUnopposed = true,
+                HasCurrentTerm = hasCurrentTerm,
+            }
+        );
+        if (isDisputed)
+        {
+            lease.HearManager(Managers[1], _time.GetTimestamp(), withheld);
+        }
+
+        lease.HearReplica("0", "", _time.GetTimestamp(), Primary with { Process = "second" });
+
+        Assert.Equal(holds, lease.Holds);
+    }
+
+    [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
     public void Managers_without_their_store_wake_a_suspended_primary_only_all_together(int managers, bool holds)

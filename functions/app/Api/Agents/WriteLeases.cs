@@ -20,6 +20,7 @@ namespace Ham4Db.Functions.Api.Agents;
 /// <summary>Decides whether this manager renews a primary's write lease, and names the replicas that can renew it too.</summary>
 internal sealed class WriteLeases(
     AgentDirectory agents,
+    AgentTerms copies,
     WitnessRelay relay,
     LeaseRequests requests,
     FleetReader reader,
@@ -55,13 +56,19 @@ internal sealed class WriteLeases(
                 ? NotPrimary
                 : await DecideAsync(entry, report.IsSuspended, late, cancellationToken);
 
+            if (store.DetachedSince is null || await IsSeenReplacedAsync(entry, report, terms, cancellationToken))
+            {
+                return terms;
+            }
+
             // Without the shared store, this manager would not know of another one's failover.
-            return store.DetachedSince is null || await IsSeenReplacedAsync(entry, report, terms, cancellationToken)
-                ? terms
-                : Withheld with
-                {
-                    IsUnopposed = terms.Verdict == LeaseVerdict.Granted && AsksEveryManager(report),
-                };
+            var isUnopposed = terms.Verdict == LeaseVerdict.Granted && AsksEveryManager(report);
+            return Withheld with
+            {
+                IsUnopposed = isUnopposed,
+                HasCurrentTerm =
+                    isUnopposed && report.IsSuspended && await IsTermCurrentAsync(entry!, cancellationToken),
+            };
         }
         catch (StoreUnavailableException)
         {
@@ -138,6 +145,16 @@ internal sealed class WriteLeases(
             HasStandbySite = hasStandbySite,
             HasSilentSite = SiteOutage.FindSilentSites(topology).Any(),
         };
+    }
+
+    // A failover tells the agents before it stops a receiver, so they know what a missing manager has begun.
+    private async Task<bool> IsTermCurrentAsync(DirectoryEntry primary, CancellationToken cancellationToken)
+    {
+        var state = await store.States.GetAsync(primary.ClusterId, cancellationToken);
+        return state.Term is { IsProtected: true }
+            && await copies.ReadFromMajorityAsync(primary.ClusterId, state) is { ActiveRecovery: null } copy
+            && copy.Term?.Key == primary.Key
+            && copy.FindUnsettled() is null;
     }
 
     // A suspended server cannot rejoin, and the store may be waiting for it to acknowledge its successor's commits, or

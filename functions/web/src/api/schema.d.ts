@@ -1795,6 +1795,8 @@ export interface components {
             members?: number;
             /** @description This manager withholds the lease only because it has no store. The lease holds if no manager opposes it. */
             isUnopposed?: boolean;
+            /** @description A majority of the agents knows of no failover either, so a witness that has restarted may count again. */
+            hasCurrentTerm?: boolean;
             /** @description A site can be promoted without the knowledge of the primary's witnesses. */
             hasStandbySite?: boolean;
             /** @description This manager reaches no server of a standby site, and so would not learn of its promotion. */
