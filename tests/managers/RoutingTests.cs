@@ -225,6 +225,35 @@ public sealed class RoutingTests
         Assert.Contains("\"down\"", await cluster.GetAsync(cluster.ClusterPath), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task PgBouncer_shows_which_servers_it_cannot_reach()
+    {
+        await using var cluster = Create("pgbouncer");
+        await cluster.StartAsync("postgresql");
+        var tests = cluster.Servers.Select(
+            (server, index) =>
+                $"ham4db-test-{index} = host={server.Host} port={server.Port} dbname={(index == 1 ? "missing" : "postgres")} "
+                + $"user={PostgreSqlAccounts.ManagerUser} password={PostgreSqlAccounts.ManagerPassword}\n"
+        );
+        await ReconfigureAsync(cluster, "common.ini", "[pgbouncer]", $"[databases]\n{string.Concat(tests)}[pgbouncer]");
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[0]);
+
+        Assert.Contains(
+            "cannot connect",
+            await cluster.SwitchAsync(cluster.Servers[1], Budget),
+            StringComparison.Ordinal
+        );
+        await cluster.SwitchAsync(cluster.Servers[2], Budget);
+        await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[2]);
+
+        // The servers have no TLS, so every connection fails.
+        await ReconfigureAsync(cluster, "common.ini", "pool_mode", "server_tls_sslmode = require\npool_mode");
+        await using var application = cluster.StartApplication();
+
+        await UntilReportedAsync(cluster, "it cannot connect to");
+        Assert.Contains("\"down\"", await cluster.GetAsync(cluster.ClusterPath), StringComparison.Ordinal);
+    }
+
     [Fact(Skip = Long, SkipUnless = nameof(RunsAll))]
     public async Task A_global_pause_is_reported_and_ends_with_a_switchover()
     {

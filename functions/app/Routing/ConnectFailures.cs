@@ -3,9 +3,9 @@ using System.Collections.Concurrent;
 namespace Ham4Db.Functions.Routing;
 
 /// <summary>A router's counters for one server. They start again when the router does.</summary>
-/// <param name="Failed">The clients for which it could not connect to the server.</param>
-/// <param name="BytesAnswered">The bytes that the server has sent to clients.</param>
-internal sealed record ConnectCounts(long Failed, long BytesAnswered);
+/// <param name="Failed">Rises when it cannot connect to the server for a client.</param>
+/// <param name="Answered">Rises when the server responds to it.</param>
+internal sealed record ConnectCounts(long Failed, long Answered);
 
 /// <summary>
 /// Tells from a router's counters that its clients do not reach the primary, as behind a firewall. A health check
@@ -44,7 +44,7 @@ internal sealed class ConnectFailures(TimeProvider time)
         _readings[routerId] = reading;
         return reading.Streak is var (first, latest) && time.GetElapsedTime(first, latest) >= Lasting;
 
-        bool IsUnanswered(ConnectCounts before) => counts.BytesAnswered == before.BytesAnswered;
+        bool IsUnanswered(ConnectCounts before) => counts.Answered == before.Answered;
     }
 
     private sealed record Reading(InstanceKey Primary, ConnectCounts Counts, (long First, long Last)? Streak);

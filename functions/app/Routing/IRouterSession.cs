@@ -19,8 +19,7 @@ internal interface IRouterSession : IAsyncDisposable
     ConnectCounts? CountConnects(InstanceKey server) => null;
 
     /// <summary>Whether the router can open a connection to a server now; null if it cannot test that.</summary>
-    Task<bool?> ConnectsToAsync(InstanceKey server, CancellationToken cancellationToken) =>
-        Task.FromResult<bool?>(null);
+    Task<bool?> ConnectsToAsync(InstanceKey server, CancellationToken cancellationToken);
 
     /// <summary>Examines the router's own configuration.</summary>
     Task<RouterSetup> InspectAsync(CancellationToken cancellationToken);

@@ -22,9 +22,6 @@ internal sealed record Router(
     /// <summary>How often its state is read while nothing changes. A restarted router may have forgotten the primary.</summary>
     public TimeSpan ReadBack { get; private init; }
 
-    /// <summary>Its sessions can test a connection to a server.</summary>
-    public bool TestsConnections { get; private init; }
-
     public Func<DatabaseEngine, bool> Speaks { get; private init; } = _ => true;
 
     public static bool AreConfigured(Ham4DbOptions options) =>
@@ -37,10 +34,7 @@ internal sealed record Router(
     public static Router Of(HAProxyAdmin admin) =>
         new($"HAProxy {admin.Address}", admin.WriterBackend, admin.Clusters, (members, stop) =>
             HAProxySession.OpenAsync(admin, members, stop)
-        )
-        {
-            TestsConnections = true,
-        };
+        );
 
     public static Router Of(PgBouncerAdmin admin) =>
         new($"PgBouncer {admin.Address}", string.Join(',', admin.Databases), admin.Clusters, (_, stop) =>

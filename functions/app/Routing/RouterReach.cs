@@ -9,6 +9,8 @@ namespace Ham4Db.Functions.Routing;
 /// </summary>
 public sealed class RouterReach(FleetStore store, Ham4DbOptions options, RouterList configured, TimeProvider time)
 {
+    private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(250);
+
     /// <summary>The members that respond to the manager, but that a router cannot connect to.</summary>
     /// <param name="topology">The cluster, freshly probed.</param>
     /// <param name="patience">How long the whole test may take.</param>
@@ -25,11 +27,11 @@ public sealed class RouterReach(FleetStore store, Ham4DbOptions options, RouterL
         var routers = configured.All().FindAll(router => route?.Find(router.Id) is { HasFailed: false });
         var members = topology.Members.Values.Where(member => member.IsLastCheckValid).Select(member => member.Key);
         using var deadline = new Deadline(patience, time, cancellationToken);
-        var found = await Task.WhenAll(
-            routers
-                .Where(router => router.TestsConnections)
-                .Select(router => AskAsync(router, [.. members.Order()], deadline.Token))
-        );
+        var asking = routers.ConvertAll(router => AskAsync(router, [.. members.Order()], deadline.Token));
+
+        // A query of ProxySQL cannot be canceled.
+        await Task.WhenAny(Task.WhenAll(asking), Task.Delay(patience + Grace, time, cancellationToken));
+        var found = await Task.WhenAll(asking.Where(task => task.IsCompleted));
         return [.. found.SelectMany(keys => keys).Distinct()];
     }
 

@@ -41,6 +41,8 @@ internal sealed class ProxySqlAdminServer : IAsyncDisposable
             """
             CREATE TABLE runtime_mysql_replication_hostgroups (writer_hostgroup INT, reader_hostgroup INT);
             CREATE TABLE runtime_proxysql_servers (hostname VARCHAR, port INT);
+            ATTACH ':memory:' AS monitor;
+            CREATE TABLE monitor.mysql_server_ping_log (hostname VARCHAR, port INT, ping_error VARCHAR);
             CREATE TABLE global_variables (variable_name VARCHAR, variable_value VARCHAR);
             INSERT INTO global_variables VALUES ('mysql-auto_increment_delay_multiplex', '5')
             """

@@ -315,6 +315,24 @@ public sealed class ProxySqlPublisherTests
         Assert.Equal(hasNoWriter, status.HasNoWriter);
     }
 
+    [Theory]
+    [InlineData("Can''t connect to server (110)", "127.0.0.3:3306")]
+    [InlineData("Access denied for user ''monitor''", "127.0.0.2:3306")]
+    public async Task A_switchover_avoids_a_server_that_the_monitor_has_not_reached(string error, string successor)
+    {
+        await using var proxy = new ProxySqlAdminServer();
+        await using var host = await HostAsync(proxy.Key);
+        var keys = await AddAsync(host);
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        proxy.Answer(
+            $"INSERT INTO monitor.mysql_server_ping_log VALUES ('127.0.0.2', 3306, '{error}'), ('127.0.0.3', 3306, NULL)"
+        );
+
+        await host.PostAsync("/api/v2/clusters/shop/takeover?wait=60", """{"auto":true}""");
+
+        Assert.Equal(successor, keys.Single(key => !host.Fleet[key].IsReadOnly).ToString());
+    }
+
     private static InstanceKey Key(string host) => new(DatabaseEngine.MySql, host, 3306);
 
     private static Task<ApiHost> HostAsync(

@@ -33,15 +33,21 @@ internal sealed class PgBouncerConsole(Stream stream) : IAsyncDisposable
     /// <summary>Whether other processes can listen on the same port; null until that was read.</summary>
     public bool? SharesPort { get; set; }
 
+    /// <summary>PgBouncer counts no failed connections, so this counts the readings without and with a server connection.</summary>
+    public ConnectCounts Readings { get; set; } = new(Failed: 0, Answered: 0);
+
     public static async Task<PgBouncerConsole> ConnectAsync(
         PgBouncerAdmin admin,
         CancellationToken cancellationToken
     ) => new(await RouterSocket.ConnectAsync(admin, RequestTlsAsync, cancellationToken));
 
-    public async Task LogInAsync(string user, string password, CancellationToken cancellationToken)
+    public Task LogInAsync(string user, string password, CancellationToken cancellationToken) =>
+        LogInAsync(user, password, "pgbouncer", cancellationToken);
+
+    public async Task LogInAsync(string user, string password, string database, CancellationToken cancellationToken)
     {
         await stream.WriteAsync(
-            Frame([.. Number(ProtocolVersion), .. Bytes($"user\0{user}\0database\0pgbouncer\0\0")]),
+            Frame([.. Number(ProtocolVersion), .. Bytes($"user\0{user}\0database\0{database}\0\0")]),
             cancellationToken
         );
         var scram = new ScramExchange(password);

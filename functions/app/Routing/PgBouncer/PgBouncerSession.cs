@@ -6,10 +6,15 @@ namespace Ham4Db.Functions.Routing.PgBouncer;
 /// <summary>Pauses, repoints and resumes databases of a PgBouncer.</summary>
 internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole console) : IRouterSession
 {
+    private const string TestDatabasePrefix = "ham4db-test-";
+    private static readonly TimeSpan TestPause = TimeSpan.FromMilliseconds(50);
+    private static readonly string[] ConnectedStates = ["sv_active", "sv_idle", "sv_used", "sv_tested"];
+
     // A SCRAM login blocks PgBouncer's only thread, so each configuration entry keeps one connection open.
     private static readonly ConditionalWeakTable<PgBouncerAdmin, PgBouncerConsole> Idle = [];
 
     private List<Dictionary<string, string>> _databases = [];
+    private List<Dictionary<string, string>> _testDatabases = [];
 
     public bool IsPaused => console.IsAllPaused || _databases.Exists(database => database["paused"] == "1");
 
@@ -71,6 +76,25 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
     public bool Lacks(InstanceKey server) => false;
 
     public string? FindFault(InstanceKey server) => null;
+
+    public ConnectCounts? CountConnects(InstanceKey server) => IsPaused ? null : console.Readings;
+
+    // PgBouncer connects only for a client, and only to a server that one of its databases names.
+    public async Task<bool?> ConnectsToAsync(InstanceKey server, CancellationToken cancellationToken)
+    {
+        if (_testDatabases.Find(database => IsAt(database, server)) is not { } test)
+        {
+            return null;
+        }
+
+        // After a failure, it rejects clients until its next attempt has succeeded.
+        while (!await TryQueryAsync(test["name"], cancellationToken))
+        {
+            await Task.Delay(TestPause, cancellationToken);
+        }
+
+        return true;
+    }
 
     public async Task<RouterSetup> InspectAsync(CancellationToken cancellationToken)
     {
@@ -185,18 +209,49 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
         }
     }
 
+    private async Task<bool> TryQueryAsync(string database, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var client = await PgBouncerConsole.ConnectAsync(admin, cancellationToken);
+            await client.LogInAsync(admin.User, admin.Password, database, cancellationToken);
+            await client.RunAsync(["SELECT 1"], cancellationToken);
+            return true;
+        }
+        catch (Exception exception) when (exception is RouterException or IOException)
+        {
+            return false;
+        }
+    }
+
     private async Task<bool> AreClientsStuckAsync(CancellationToken cancellationToken)
     {
-        var pools = IsPaused ? [] : await console.RunAsync(["SHOW POOLS"], cancellationToken);
-        return pools.Exists(pool =>
-            admin.Databases.Contains(pool["database"]) && pool["cl_waiting"] != "0" && pool["sv_active"] == "0"
-        );
+        var all = IsPaused ? [] : await console.RunAsync(["SHOW POOLS"], cancellationToken);
+        var pools = all.FindAll(pool => admin.Databases.Contains(pool["database"]));
+        CountReading(pools);
+        return pools.Exists(pool => pool["cl_waiting"] != "0" && pool["sv_active"] == "0");
+    }
+
+    private void CountReading(List<Dictionary<string, string>> pools)
+    {
+        var counts = console.Readings;
+        if (pools.Exists(pool => ConnectedStates.Any(state => pool[state] != "0")))
+        {
+            console.Readings = counts with { Answered = counts.Answered + 1 };
+        }
+        else if (pools.Exists(pool => pool["cl_waiting"] != "0" || pool["sv_login"] != "0"))
+        {
+            console.Readings = counts with { Failed = counts.Failed + 1 };
+        }
     }
 
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
         var all = await console.RunAsync(["SHOW DATABASES"], cancellationToken);
         _databases = all.FindAll(database => admin.Databases.Contains(database["name"]));
+        _testDatabases = all.FindAll(database =>
+            database["name"].StartsWith(TestDatabasePrefix, StringComparison.Ordinal)
+        );
     }
 
     private Task SwitchFileAsync(InstanceKey primary, CancellationToken cancellationToken)

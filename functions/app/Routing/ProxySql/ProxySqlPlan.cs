@@ -118,6 +118,10 @@ internal static class ProxySqlPlan
     public static string SelectBusy(ProxySqlAdmin admin) =>
         $"SELECT srv_host FROM stats_mysql_connection_pool WHERE hostgroup = {Number(admin.WriterHostgroup)} AND ConnUsed > 0";
 
+    /// <summary>Asks whether each server has responded to any ping in the monitor's history. A refused login counts.</summary>
+    public static string SelectReached() =>
+        "SELECT hostname, port, MAX(ping_error IS NULL OR ping_error LIKE '%Access denied%') AS reached FROM monitor.mysql_server_ping_log GROUP BY hostname, port";
+
     /// <summary>Asks what is in the hostgroups.</summary>
     public static string Select(ProxySqlAdmin admin) =>
         $"SELECT * FROM runtime_mysql_servers WHERE hostgroup_id IN ({Number(admin.WriterHostgroup)}, {Number(admin.ReaderHostgroup)}) AND status <> 'OFFLINE_HARD'";

@@ -13,6 +13,7 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, int listedNodes, MySq
 
     private readonly Dictionary<InstanceKey, InstanceKey> _spellings = [];
     private List<ProxySqlServer> _present = [];
+    private Task<List<Dictionary<string, string>>>? _pings;
 
     public static async Task<IRouterSession> OpenAsync(
         ProxySqlAdmin admin,
@@ -69,6 +70,16 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, int listedNodes, MySq
                 $"the writer {server} is offline",
             _ => null,
         };
+
+    public async Task<bool?> ConnectsToAsync(InstanceKey server, CancellationToken cancellationToken)
+    {
+        // All members are tested at once, and the connection runs one query at a time.
+        _pings ??= QueryAsync(ProxySqlPlan.SelectReached(), cancellationToken);
+        var listed = Spell(server);
+        var rows = await _pings;
+        var found = rows.Find(row => row["hostname"] == listed.Host && row["port"] == $"{listed.Port}");
+        return found is null ? null : found["reached"] == "1";
+    }
 
     public Task<RouterSetup> InspectAsync(CancellationToken cancellationToken) =>
         ProxySqlSetup.InspectAsync(admin, listedNodes, query => CountAsync(query, cancellationToken));
