@@ -18,6 +18,8 @@ sealed record AnalysisInput
     /// <summary>It was demoted, and has transactions that its successor lacks.</summary>
     public bool IsDiverged { get; init; }
 
+    public bool WasReplacedWithoutLoss { get; init; }
+
     public bool RefusesNewConnections { get; init; }
 
     /// <summary>It is the cluster's primary, and not another root beside it.</summary>

@@ -26,9 +26,23 @@ static class DecisionTable
         new(
             FormerPrimaryNotFenced,
             "FormerPrimaryNotFenced",
+            i => i.MayWriteUnseen && i.WasReplacedWithoutLoss,
+            "The former primary is not fenced and may still accept writes. It has no replicas, so it cannot complete a commit.",
+            None
+        ),
+        new(
+            FormerPrimaryNotFenced,
+            "FormerPrimaryNotFenced",
             i => i.MayWriteUnseen,
             "The former primary is not fenced and may still accept writes: stop it, or keep clients away from it.",
             Detect
+        ),
+        new(
+            FormerPrimaryDiverged,
+            "FormerPrimaryDiverged",
+            i => i.IsDiverged && !i.IsInCharge && i.WasReplacedWithoutLoss,
+            "The former primary has commits that were never acknowledged. They are exported before it is rebuilt.",
+            None
         ),
         new(
             FormerPrimaryDiverged,

@@ -181,6 +181,7 @@ public static class FailureAnalysis
             IsDemoted = member.IsDemoted && (member.IsLastCheckValid || !topology.IsReplicaOfLostSite(member)),
             IsUnfenced = member.IsUnfenced,
             IsDiverged = member.IsDiverged,
+            WasReplacedWithoutLoss = member.WasReplacedWithoutLoss,
             RefusesNewConnections = member.RefusesNewConnections,
             IsInCharge = topology.Primary?.Key == member.Key,
             RestartedReadOnly = member.RestartedReadOnly,

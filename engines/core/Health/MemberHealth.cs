@@ -12,12 +12,9 @@ public static class MemberHealth
     private static readonly Rule[] Rules =
     [
         new(
-            HealthCode.FormerPrimaryNotFenced,
+            HealthCode.FormerPrimaryDown,
             HealthState.Degraded,
-            (facts, member) =>
-                member is { IsDemoted: true, IsUnfenced: true, IsLastCheckValid: false }
-                && facts.Topology.Primary is { HoldsProtectedTerm: true }
-                && facts.Topology.ReplicasOf(member.Key).Count == 0,
+            (_, member) => member is { WasReplacedWithoutLoss: true, IsUnfenced: true, IsLastCheckValid: false },
             names =>
                 $"The former primary {names} cannot be reached to confirm its fence. It has no replicas, so it cannot complete a commit.",
             (facts, _) => $"ham4db recoveries {facts.Topology.ClusterId}"
@@ -27,6 +24,7 @@ public static class MemberHealth
             HealthState.Degraded,
             (_, member) =>
                 member.IsDemoted
+                && !member.IsKeptDown()
                 && (member.IsUnfenced || member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }),
             names => $"The former primary {names} is not fenced and may accept writes.",
             (facts, _) => $"ham4db recoveries {facts.Topology.ClusterId}"
@@ -34,14 +32,14 @@ public static class MemberHealth
         new(
             HealthCode.FormerPrimaryDiverged,
             HealthState.Degraded,
-            (facts, member) => member.IsDiverged && facts.Topology.IsReplicaOfLostSite(member),
+            (facts, member) => MayHoldOnlyCopy(member) && facts.Topology.IsReplicaOfLostSite(member),
             names => $"These replicas have diverged and may hold the only copy of committed transactions: {names}.",
             (_, member) => $"ham4db errant {member.Key}"
         ),
         new(
             HealthCode.FormerPrimaryDiverged,
             HealthState.Degraded,
-            (_, member) => member.IsDiverged,
+            (_, member) => MayHoldOnlyCopy(member),
             names => $"The former primary {names} has diverged and may hold the only copy of committed transactions.",
             (_, member) => $"ham4db errant {member.Key}"
         ),
@@ -50,6 +48,14 @@ public static class MemberHealth
             HealthState.Degraded,
             (_, member) => member.IsRebuildAutomatic,
             names => $"These members are being rebuilt automatically: {names}.",
+            (facts, _) => $"ham4db rebuilds {facts.Topology.ClusterId}"
+        ),
+        new(
+            HealthCode.FormerPrimaryNotRejoined,
+            HealthState.Degraded,
+            (_, member) => member.IsDiverged,
+            names =>
+                $"The former primary {names} has commits that were never acknowledged. They are exported before it is rebuilt.",
             (facts, _) => $"ham4db rebuilds {facts.Topology.ClusterId}"
         ),
         new(
@@ -158,6 +164,9 @@ public static class MemberHealth
             $"The agent of {names} is down, so Ham4Db cannot see that server. Its replication still works.",
             ShowAgents
         );
+
+    private static bool MayHoldOnlyCopy(ClusterMember member) =>
+        member is { IsDiverged: true, WasReplacedWithoutLoss: false };
 
     // The rules for replicas describe those of a lost site, unless a failed rejoin has more to say.
     private static bool AwaitsRejoin(HealthFacts facts, ClusterMember member) =>

@@ -129,6 +129,10 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>It was demoted, and has transactions that its successor lacks.</summary>
     public bool IsDiverged { get; init; }
 
+    /// <summary>A protected cluster replaced it and lost no commit and no replica, so what only it has is never acknowledged.</summary>
+    [JsonIgnore]
+    public bool WasReplacedWithoutLoss { get; init; }
+
     /// <summary>It answers on open connections, and the periodic check could not open a new one.</summary>
     public bool RefusesNewConnections { get; init; }
 

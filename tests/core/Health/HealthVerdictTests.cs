@@ -113,6 +113,20 @@ public sealed class HealthVerdictTests
             "former-primary-down"
         ),
         ["former primary back"] = (WithFormerPrimary, HealthState.Degraded, "former-primary-not-rejoined"),
+        ["protected former primary is silent"] = (
+            fleet =>
+                WithFormerPrimary(fleet)
+                    .Invalid(4)
+                    .Member([4], m => m with { IsUnfenced = true, WasReplacedWithoutLoss = true }),
+            HealthState.Degraded,
+            "former-primary-down"
+        ),
+        ["protected former primary has unacknowledged commits"] = (
+            fleet =>
+                WithFormerPrimary(fleet).Member([4], m => m with { IsDiverged = true, WasReplacedWithoutLoss = true }),
+            HealthState.Degraded,
+            "former-primary-not-rejoined"
+        ),
         ["former primary not fenced"] = (
             fleet => WithFormerPrimary(fleet).Invalid(4).Member([4], m => m with { IsUnfenced = true }),
             HealthState.Degraded,

@@ -18,6 +18,9 @@ internal sealed record Verdict(
     IReadOnlyList<string> Lacks
 )
 {
+    /// <summary>The codes of the verdict's reasons, on which the alert rules depend.</summary>
+    public IReadOnlyList<string> Codes { get; private init; } = [];
+
     public bool SaysAllIsWorking => State is "healthy" or "atRisk";
 
     /// <summary>A server that has left the cluster can form another. The largest one counts.</summary>
@@ -42,7 +45,10 @@ internal sealed record Verdict(
             Texts(health.GetProperty("reasons"), "description"),
             cluster.GetProperty("isRecovering").GetBoolean(),
             Texts(cluster.GetProperty("protection").GetProperty("lacks"), "code")
-        );
+        )
+        {
+            Codes = Texts(health.GetProperty("reasons"), "code"),
+        };
     }
 
     private static List<string> Texts(JsonElement list, string name) =>

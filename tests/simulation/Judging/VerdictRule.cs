@@ -92,6 +92,22 @@ internal sealed class VerdictRule(Truth truth)
             truth.Report(ViolationKind.FalseAlert, $"Commits succeed, and {manager} says {verdict}");
         }
 
+        CheckFormerPrimary(manager, verdict);
         return verdict;
+    }
+
+    // These reasons page an operator, and a protected cluster needs none after one failure of a host.
+    private void CheckFormerPrimary(Manager manager, Verdict? verdict)
+    {
+        var isRepaired = truth.IsWriting && truth.Now - truth.WritingSince > truth.Notice;
+        if (
+            truth.Setup is { IsProtected: true, StandbyServers: 0 }
+            && isRepaired
+            && truth.Strikes is [{ Kind: FaultKind.KillServer or FaultKind.PowerFailure or FaultKind.IsolateServer }]
+            && verdict?.Codes.Any(code => code is "former-primary-not-fenced" or "former-primary-diverged") == true
+        )
+        {
+            truth.Report(ViolationKind.FalseAlert, $"No commit is at risk, and {manager} says {verdict}");
+        }
     }
 }
