@@ -70,6 +70,9 @@ public sealed class ManagerHeartbeats(
     /// <summary>The living managers that can recover a cluster, and that therefore share the fleet.</summary>
     public IEnumerable<ManagerRecord> Working => Living.Where(manager => !manager.IsDiskFull);
 
+    /// <summary>When this or another manager last returned to the store, by the monotonic clock; null if none has.</summary>
+    public DateTimeOffset? LastReturn { get; private set; }
+
     /// <summary>How many managers lived when this one last read the shared store; null if it never has.</summary>
     public int? CountWithStore { get; private set; }
 
@@ -285,6 +288,11 @@ public sealed class ManagerHeartbeats(
                 {
                     ManagerLog.Seen(logger, manager.Name, manager.Address);
                 }
+                if (!isKnown || !IsLiving(before!))
+                {
+                    LastReturn = time.GetSteadyNow();
+                }
+
                 _seen[manager.Name] = new Seen(manager, began);
             }
 

@@ -24,11 +24,15 @@ public sealed class ClusterStateWriter(
     TimeProvider time
 )
 {
+    // The managers return to the store within this time of each other, and then stop probing each other's clusters.
+    private static readonly TimeSpan MergeTime = TimeSpan.FromSeconds(5);
+
     private readonly AnalysisRecorder _analysis = new(cluster.Id, store, time);
     private readonly TopologyRecorder _history = new(store, time);
     private ClusterRecord? _written;
     private string? _described;
     private long? _heartbeatAt;
+    private DateTimeOffset _rewrittenAt;
 
     /// <summary>Makes the cluster's row.</summary>
     public async Task<ClusterRecord> DescribeAsync(
@@ -67,6 +71,7 @@ public sealed class ClusterStateWriter(
     /// <summary>Writes it.</summary>
     public async Task WriteAsync(ClusterRecord record, ClusterTopology topology, CancellationToken cancellationToken)
     {
+        ForgetWrittenAfterMerge();
         await _analysis.RecordAsync(record.Findings, cancellationToken);
         var changed = topology
             .Members.Values.Select(m => new StoredMember(m))
@@ -98,6 +103,22 @@ public sealed class ClusterStateWriter(
 
         await WriteHeartbeatAsync(cancellationToken);
         await _history.RecordAsync(topology, cancellationToken);
+    }
+
+    // A manager that returns to the store merges what it saw while it was cut off, over rows that have not changed.
+    private void ForgetWrittenAfterMerge()
+    {
+        if (managers.LastReturn is not { } returned || _rewrittenAt > returned + MergeTime)
+        {
+            return;
+        }
+
+        _rewrittenAt = time.GetSteadyNow();
+        _described = null;
+        foreach (var instance in cluster.Instances.Values)
+        {
+            instance.Written = null;
+        }
     }
 
     // Where each write is paid for one in a while must do; a round earlier rather than later.
