@@ -94,11 +94,13 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>Makes a full probe due now.</summary>
     public void ProbeSoon() => NextProbe = DateTimeOffset.MinValue;
 
-    /// <summary>Makes a full probe due now, unless one was a moment ago.</summary>
+    /// <summary>Makes a full probe due now, or in a moment if the last request was a moment ago.</summary>
     public void LookAgain(DateTimeOffset now)
     {
-        if (now - _lookedAgain < LookAgainEvery)
+        var earliest = _lookedAgain + LookAgainEvery;
+        if (now < earliest)
         {
+            NextProbe = NextProbe < earliest ? NextProbe : earliest;
             return;
         }
         _lookedAgain = now;
