@@ -15,6 +15,7 @@ public sealed class ClusterMonitor(
     FullProbes probes,
     RoundLimit rounds,
     LivenessChecks liveness,
+    StalledTickPings stalled,
     UnfencedPrimaryWatch unfenced,
     FenceRelay relay,
     MonitorInbox inbox,
@@ -79,7 +80,11 @@ public sealed class ClusterMonitor(
     }
 
     /// <inheritdoc cref="MonitoredCluster.ForgetAsync"/>
-    public Task ForgetAsync() => cluster.ForgetAsync();
+    public Task ForgetAsync()
+    {
+        stalled.Stop();
+        return cluster.ForgetAsync();
+    }
 
     /// <inheritdoc/>
     public void Dispose() => scope.Dispose();
@@ -111,7 +116,9 @@ public sealed class ClusterMonitor(
         {
             await evaluation.RunAsync(client, cancellationToken);
         }
+        stalled.Stop();
         await liveness.RunAsync(client, end, cancellationToken);
+        background.Observe(stalled.RunAsync(cancellationToken));
     }
 
     private async Task RunRoundAsync(

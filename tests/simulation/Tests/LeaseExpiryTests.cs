@@ -21,6 +21,26 @@ public sealed class LeaseExpiryTests(SharedPlayer shared) : IClassFixture<Shared
         Assert.InRange(SecondsToPromotion(transcript), ToleranceSeconds, ToleranceSeconds + 1.5);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(200)]
+    [InlineData(400)]
+    [InlineData(600)]
+    [InlineData(800)]
+    public void The_tolerance_does_not_wait_for_a_store_that_failed_with_the_primary(int phase)
+    {
+        var transcript = Play(
+            managers: 3,
+            hostsStore: true,
+            Strike(FaultKind.PowerFailure, FaultTarget.Primary) with
+            {
+                After = 1000 + phase,
+            }
+        );
+
+        Assert.InRange(SecondsToPromotion(transcript), ToleranceSeconds, ToleranceSeconds + 2.5);
+    }
+
     [Fact]
     public void The_agent_of_a_hung_primary_gives_up_the_lease_before_the_promotion()
     {
@@ -62,10 +82,19 @@ public sealed class LeaseExpiryTests(SharedPlayer shared) : IClassFixture<Shared
 
     private static double TimeOf(string line) => double.Parse(line.Trim().Split(' ')[0], CultureInfo.InvariantCulture);
 
-    private IReadOnlyList<string> Play(int managers, params Fault[] faults)
+    private IReadOnlyList<string> Play(int managers, params Fault[] faults) =>
+        Play(managers, hostsStore: false, faults);
+
+    private IReadOnlyList<string> Play(int managers, bool hostsStore, params Fault[] faults)
     {
         var kept = Scenario.Read(Sources.PathOf("kept/successor-hangs-behind-partition.json"));
-        var setup = kept.Setup with { SourceOf = [-1, 0, 0], Managers = managers, ToleranceSeconds = ToleranceSeconds };
+        var setup = kept.Setup with
+        {
+            SourceOf = [-1, 0, 0],
+            Managers = managers,
+            HostsStore = hostsStore,
+            ToleranceSeconds = ToleranceSeconds,
+        };
 
         var result = shared.Player.Play(kept with { Setup = setup, Faults = faults }, Detail.Events);
 

@@ -21,6 +21,7 @@ public sealed class RecoveryTrigger(
     OutageEvidence outages,
     GateCheck gate,
     TermExchange terms,
+    OwnerPrecedence precedence,
     Ham4DbOptions options,
     TimeProvider time,
     ThisProcess process,
@@ -70,6 +71,11 @@ public sealed class RecoveryTrigger(
         if (WhyNot(request, topology) is { } blocker)
         {
             await RefuseAsync(request, blocker, client, cancellationToken);
+            return;
+        }
+
+        if (precedence.Yields(request))
+        {
             return;
         }
 

@@ -1,0 +1,42 @@
+using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Store;
+
+namespace Ham4Db.Functions.Reconciliation.Triggers;
+
+/// <summary>
+/// Without the shared store, every manager monitors every cluster. The one that had the cluster before goes first, or
+/// each of them would open the same recovery and run its hooks. The locks on the servers keep such a race safe.
+/// </summary>
+public sealed class OwnerPrecedence(MonitoredCluster cluster, FleetStore store, TimeProvider time)
+{
+    private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan SameOccasion = TimeSpan.FromSeconds(30);
+
+    private readonly DateTimeOffset? _takenWithoutStore = store.DetachedSince;
+    private DateTimeOffset _dueSince;
+
+    /// <summary>Whether this manager leaves a recovery to another one for now.</summary>
+    public bool Yields(RecoveryRequest request)
+    {
+        // This manager has noticed an outage later, so its tolerance ends later anyway.
+        if (_takenWithoutStore is null || _takenWithoutStore != store.DetachedSince || request.Outage is not null)
+        {
+            return false;
+        }
+
+        var now = time.GetSteadyNow();
+        if (now - _dueSince > SameOccasion)
+        {
+            _dueSince = now;
+        }
+
+        if (now - _dueSince >= HeadStart)
+        {
+            return false;
+        }
+
+        cluster.Instances.GetValueOrDefault(request.Primary)?.LookAgain(now);
+        return true;
+    }
+}
