@@ -3,7 +3,7 @@ groups:
   - name: ham4db
     rules:
       - alert: Ham4DbClusterDown
-        expr: ham4db_cluster_health > 2
+        expr: min by (cluster, alias) (ham4db_cluster_health) > 2
         for: 30s
         labels:
           severity: critical

@@ -20,7 +20,7 @@ public sealed class ConnectFailuresTests
         var time = new FakeTimeProvider();
         var failures = new ConnectFailures(time);
         var primary = new InstanceKey(DatabaseEngine.MySql, "db1", 3306);
-        var counts = new ConnectCounts(Failed: 7, BytesAnswered: 100);
+        var counts = new ConnectCounts(Failed: 7, Answered: 100);
         var verdict = false;
 
         foreach (var second in seconds)
@@ -28,7 +28,7 @@ public sealed class ConnectFailuresTests
             time.Advance(TimeSpan.FromSeconds(1));
             counts = new(
                 counts.Failed + (second is 'f' or 'b' ? 1 : 0),
-                counts.BytesAnswered + (second is 'a' or 'b' ? 1 : 0)
+                counts.Answered + (second is 'a' or 'b' ? 1 : 0)
             );
             verdict = failures.Note("router", primary, counts);
         }
