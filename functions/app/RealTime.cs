@@ -18,6 +18,12 @@ using System.Diagnostics.CodeAnalysis;
     "ApiDesign",
     "RS0030",
     Scope = "type",
+    Target = "~T:Ham4Db.Functions.Routing.PgBouncer.PgBouncerSession"
+)]
+[assembly: SuppressMessage(
+    "ApiDesign",
+    "RS0030",
+    Scope = "type",
     Target = "~T:Ham4Db.Functions.ServiceDiscovery.Targets.EtcdTarget"
 )]
 [assembly: SuppressMessage(

@@ -1,4 +1,3 @@
-using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Managers;
 using Ham4Db.Functions.Probing;
 
