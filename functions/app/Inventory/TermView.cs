@@ -38,6 +38,7 @@ internal static class TermView
         {
             Replication = null,
             IsReadOnly = false,
+            IsSuperReadOnly = false,
             SemiSync = semiSync,
             ExecutedGtidSet = AddInherited(snapshot, term),
             Replicas = snapshot.Key.Engine == DatabaseEngine.OpenGauss ? FindMoved(state, snapshot) : snapshot.Replicas,
