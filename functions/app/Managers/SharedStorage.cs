@@ -181,9 +181,23 @@ public static class SharedStorage
             : merged;
     }
 
+    // A manager that hung during its promotion must not continue it after the others have promoted a third server.
+    private static ClusterState DropOvertaken(ClusterState merged, MergedRow row)
+    {
+        var theirs = Read(row.Theirs);
+        var isOvertaken =
+            merged.ActiveRecovery is { Plan.Candidate: { } candidate } active
+            && active.Kind.ChangesPrimary()
+            && theirs.Term is { } term
+            && term.Epoch > active.Epoch
+            && term.Key != active.Failed
+            && term.Key != candidate;
+        return isOvertaken ? merged with { ActiveRecovery = theirs.ActiveRecovery, Work = theirs.Work } : merged;
+    }
+
     private static string Settle(string table, MergedRow row, string manager) =>
         table == FleetTables.Decisions
-            ? FleetJson.Write(Settled(DropEndedWork(KeepPromotion(row), row, manager)))
+            ? FleetJson.Write(Settled(DropEndedWork(DropOvertaken(KeepPromotion(row), row), row, manager)))
             : row.Merged;
 
     private static ClusterState Read(string? json) => json is null ? new() : FleetJson.Read<ClusterState>(json);
