@@ -16,7 +16,7 @@ public sealed class OwnerPrecedence(MonitoredCluster cluster, FleetStore store, 
     private readonly DateTimeOffset? _takenWithoutStore = store.DetachedSince;
     private DateTimeOffset _dueSince;
 
-    /// <summary>Whether this manager leaves a recovery to another one for now.</summary>
+    /// <summary>Whether a recovery must wait for the end of the other manager's head start.</summary>
     public bool Yields(RecoveryRequest request)
     {
         // This manager has noticed an outage later, so its tolerance ends later anyway.
