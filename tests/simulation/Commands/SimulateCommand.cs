@@ -23,9 +23,10 @@ internal sealed class SimulateCommand : Command
         most: 256
     );
     private readonly Option<SimEngine?> _engine = new("--engine") { Description = "Skips the seeds of other engines." };
-    private readonly Option<FaultKind?> _fault = new("--fault")
+    private readonly Option<FaultKind[]> _faults = new("--fault")
     {
-        Description = "Skips the seeds that do not draw this fault.",
+        Description = "Skips the seeds that draw none of these faults.",
+        AllowMultipleArgumentsPerToken = true,
     };
     private readonly Option<bool> _protected = new("--protected")
     {
@@ -52,7 +53,7 @@ internal sealed class SimulateCommand : Command
     public SimulateCommand()
         : base("simulate", "Plays the rounds that consecutive seeds draw. The exit code is 1 after any violation.")
     {
-        Option[] options = [_seed, _rounds, _jobs, _engine, _fault, _protected, _first, _only, _vary, _transcripts];
+        Option[] options = [_seed, _rounds, _jobs, _engine, _faults, _protected, _first, _only, _vary, _transcripts];
         Array.ForEach(options, Options.Add);
         SetAction(Run);
     }
@@ -95,7 +96,7 @@ internal sealed class SimulateCommand : Command
     private int Play(ParseResult arguments, Func<int, Scenario> draw)
     {
         var engine = arguments.GetValue(_engine);
-        var kind = arguments.GetValue(_fault);
+        var kinds = arguments.GetValue(_faults) ?? [];
         var seeds = arguments.GetValue(_only) is [_, ..] chosen
             ? chosen
             : Enumerable.Range(arguments.GetValue(_seed), int.MaxValue - arguments.GetValue(_seed));
@@ -132,7 +133,7 @@ internal sealed class SimulateCommand : Command
 
         bool IsWanted(Scenario scenario) =>
             (engine is null || scenario.Setup.Engine == engine)
-            && (kind is null || scenario.Faults.Any(fault => fault.Kind == kind))
+            && (kinds.Length == 0 || scenario.Faults.Any(fault => kinds.Contains(fault.Kind)))
             && (!arguments.GetValue(_protected) || scenario.Setup.IsProtected);
 
         void Report(RoundResult result)
