@@ -70,6 +70,10 @@ public sealed class ProductionTests(Supplies supplies)
         );
         await shop.SurviveAsync("power failure", () => FailPrimaryAsync(lab, shop, "off", "on"));
         await shop.SurviveAsync("partition", () => FailPrimaryAsync(lab, shop, "cut", "heal"));
+        await shop.SurviveAsync("drill", () => shop.RunAsync("m1", "ham4db drill shop --switch-back --confirm"));
+        await shop.SurviveAsync("drill with an isolated primary", () =>
+            shop.RunAsync("m2", "ham4db drill shop --fault isolate --confirm")
+        );
         await shop.SurviveAsync("power failure of both replicas", () => FailReplicasAsync(lab, shop));
         await shop.SurviveAsync("switchover, and power failure of every host", () => FailSiteAsync(lab, shop));
         await shop.SurviveAsync("certificate renewal", () => RenewAsync(lab, shop));

@@ -14,4 +14,7 @@ public sealed record CopiedTables(
 {
     /// <summary>Puts in order what no longer fits together in a merged row: gets the table and the row.</summary>
     public Func<string, MergedRow, string> Settle { get; init; } = (_, row) => row.Merged;
+
+    /// <summary>Tables that cannot be used without the shared store, because a missing row would be taken for a fact.</summary>
+    public IReadOnlyList<string> SharedOnly { get; init; } = [];
 }

@@ -18,6 +18,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     private readonly ITableStore _local;
     private readonly LocalCopy _copy;
     private readonly LocalChanges _changes;
+    private readonly CopiedTables _tables;
     private readonly TimeProvider _time;
     private readonly Action<StoreNotice> _tell;
     private readonly Action<Exception> _trouble;
@@ -51,6 +52,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     {
         (_open, _tell, _trouble, _time, _answeredAt) = (open, tell, trouble, time, time.GetTimestamp());
         _local = local;
+        _tables = tables;
         _copy = new LocalCopy(_local, tables, WriteCopiedAsync);
         _changes = new LocalChanges(_local, tables);
         try
@@ -89,7 +91,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     /// <inheritdoc/>
     public Task<StoredRow?> GetAsync(string table, string partitionKey, string rowKey, CancellationToken ct) =>
-        ReadAsync(store => store.GetAsync(table, partitionKey, rowKey, ct));
+        ReadAsync(store => Holding(table, store).GetAsync(table, partitionKey, rowKey, ct));
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<StoredRow> QueryAsync(
@@ -100,7 +102,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     {
         var rows = await ReadAsync(async store =>
         {
-            var opened = store.QueryAsync(table, range, ct).GetAsyncEnumerator(ct);
+            var opened = Holding(table, store).QueryAsync(table, range, ct).GetAsyncEnumerator(ct);
             try
             {
                 return (Rows: opened, HasFirst: await opened.MoveNextAsync());
@@ -214,6 +216,11 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     private static ValueTask CloseAsync(ITableStore? store) => (store as IAsyncDisposable)?.DisposeAsync() ?? default;
 
+    private ITableStore Holding(string table, ITableStore store) =>
+        store == _local && _tables.SharedOnly.Contains(table)
+            ? throw new StoreUnavailableException("This manager is working on its local copy. Try again.")
+            : store;
+
     // A read of the change feed can be answered from memory, which says nothing about the store.
     private Task<T> ReadFeedAsync<T>(Func<ITableStore, Task<T>> read) => ReadAsync(read, reachesServer: false);
 
@@ -272,8 +279,9 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
             // It may have come back while this waited.
             if (_detached is not null)
             {
+                var local = Holding(table, _local);
                 await _changes.NoteAsync(table, writes, ct);
-                await change(_local);
+                await change(local);
                 return;
             }
         }

@@ -44,9 +44,8 @@ internal sealed class JobDriver(
             return wait < LongestWait ? wait : LongestWait;
         }
 
-        // Managers without their store know nothing of each other, and each would do the work.
-        // One that works in memory would repeat it after a restart.
-        if (store.DetachedSince is not null || store.IsInMemory)
+        // A manager that works in memory would repeat the step after a restart.
+        if (store.IsInMemory)
         {
             return Poll;
         }

@@ -5,7 +5,7 @@ namespace Ham4Db.Functions.Jobs;
 /// <summary>The orchestration of a job. It waits on durable timers, and its progress is in the store.</summary>
 public sealed class RunJob(IServiceProvider services)
 {
-    private const long RetryMilliseconds = 5000;
+    private const long RetryMilliseconds = 2000;
 
     /// <summary>Runs one step, and waits for the next.</summary>
     [Function(DurableNames.RunJob)]

@@ -48,7 +48,11 @@ public static class SharedStorage
         ],
         Unmerged: [FleetTables.Shards, FleetTables.Managers, FleetTables.Heartbeats],
         Order: "epoch"
-    );
+    )
+    {
+        // Managers without the store know nothing of each other, and each would do the work.
+        SharedOnly = [FleetTables.Restarts, FleetTables.Jobs],
+    };
 
     /// <summary>Opens it. One that does not tell its changes at once is not copied.</summary>
     /// <param name="open">Opens the shared store itself.</param>

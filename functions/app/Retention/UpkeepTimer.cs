@@ -2,6 +2,7 @@ using Ham4Db.Functions.Jobs;
 using Ham4Db.Functions.Monitoring.Shards;
 using Ham4Db.Functions.RollingRestarts;
 using Ham4Db.Functions.Setup;
+using Ham4Db.Functions.Store;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Retention;
@@ -12,6 +13,7 @@ public sealed class UpkeepTimer(
     Purge purge,
     RestartLauncher restarts,
     Leadership lead,
+    FleetStore store,
     IServiceProvider services
 )
 {
@@ -27,9 +29,7 @@ public sealed class UpkeepTimer(
         lead.IsOurs
             ? Task.WhenAll(
                 caretaker.RunAsync(client, context.CancellationToken),
-                restarts.ResumeOrphansAsync(client, context.CancellationToken),
-                services.GetRequiredService<JobLauncher>().ResumeOrphansAsync(client, context.CancellationToken),
-                services.GetRequiredService<SetupLauncher>().ResumeOrphansAsync(client, context.CancellationToken)
+                ResumeOrphansAsync(client, context.CancellationToken)
             )
             : Task.CompletedTask;
 
@@ -41,10 +41,20 @@ public sealed class UpkeepTimer(
         FunctionContext context
     )
     {
-        if (lead.IsOurs)
+        if (lead.IsOurs && store.DetachedSince is null)
         {
             await purge.RunAsync(RowsPerRun, context.CancellationToken);
         }
         await purge.RunAsync(client, context.CancellationToken);
     }
+
+    // Without the shared store, a manager cannot tell whether another one drives the work.
+    private Task ResumeOrphansAsync(DurableTaskClient client, CancellationToken cancellationToken) =>
+        store.DetachedSince is null
+            ? Task.WhenAll(
+                restarts.ResumeOrphansAsync(client, cancellationToken),
+                services.GetRequiredService<JobLauncher>().ResumeOrphansAsync(client, cancellationToken),
+                services.GetRequiredService<SetupLauncher>().ResumeOrphansAsync(client, cancellationToken)
+            )
+            : Task.CompletedTask;
 }

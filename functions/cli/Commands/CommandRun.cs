@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
 
@@ -18,6 +19,8 @@ internal sealed record CommandRun(
     bool AsJson
 )
 {
+    private static readonly TimeSpan LongestInterruption = TimeSpan.FromMinutes(1);
+
     /// <summary>Asks for a change that may take its time.</summary>
     public Task<ApiAnswer> ChangeAsync(string path, string remark, CancellationToken cancellationToken) =>
         AsJson
@@ -29,6 +32,27 @@ internal sealed record CommandRun(
         AsJson
             ? Api.PostAsync(path, json, cancellationToken)
             : Screen.SpinAsync(remark, () => Api.PostAsync(path, json, cancellationToken));
+
+    /// <summary>
+    /// Waits, and reads the progress of long work. That work continues while its change of the primary stops a store on the
+    /// same cluster, or while the manager restarts.
+    /// </summary>
+    public async Task<ApiAnswer> PollAsync(string path, TimeSpan interval, CancellationToken cancellationToken)
+    {
+        var interruption = Stopwatch.StartNew();
+        while (true)
+        {
+            await Task.Delay(interval, cancellationToken);
+            try
+            {
+                return await Api.GetAsync(path, cancellationToken);
+            }
+            catch (CliException) when (interruption.Elapsed < LongestInterruption)
+            {
+                // The last failure is reported.
+            }
+        }
+    }
 
     /// <summary>Reads a list of /api/v2 that only supplements the output.</summary>
     public async Task<List<T>> ReadOptionalAsync<T>(string resource, CancellationToken cancellationToken)

@@ -41,8 +41,7 @@ internal sealed class RebuildRun(CommandRun run, string path, string body)
         var shown = "";
         while (waits && rebuild.Phase != RebuildPhase.Ended)
         {
-            await Task.Delay(Poll, cancellationToken);
-            answer = await run.Api.GetAsync(path, cancellationToken);
+            answer = await run.PollAsync(path, Poll, cancellationToken);
             var all = answer.Read<List<RebuildModel>>();
             rebuild = all.Find(listed => listed.Uid == rebuild.Uid)
                 ?? throw new CliException(ExitCodes.NotFound, "The rebuild is no longer listed. See 'ham4db audit'.");

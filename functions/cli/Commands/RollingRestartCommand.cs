@@ -10,7 +10,6 @@ internal static class RollingRestartCommand
     private const string Name = "rolling-restart";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestInterruption = TimeSpan.FromMinutes(1);
 
     public static Command Create(CliEnvironment environment)
     {
@@ -119,24 +118,7 @@ internal static class RollingRestartCommand
             }
 
             (shown, message) = (begun, restart.Message);
-            answer = await PollAsync(run, id, cancellationToken);
-        }
-    }
-
-    // The restart goes on while its switchover stops a store on the same cluster, or while the manager restarts.
-    private static async Task<ApiAnswer> PollAsync(CommandRun run, string id, CancellationToken cancellationToken)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            await Task.Delay(PollInterval, cancellationToken);
-            try
-            {
-                return await run.Api.GetAsync(PathOf(id), cancellationToken);
-            }
-            catch (CliException) when (PollInterval * attempt < LongestInterruption)
-            {
-                // The last failure is reported.
-            }
+            answer = await run.PollAsync(PathOf(id), PollInterval, cancellationToken);
         }
     }
 

@@ -104,6 +104,11 @@ internal sealed class ScenarioDrawer(Dice dice)
             StandbyServers = zones.Length > 0 ? 0 : 3,
             HasDistantServer = false,
         };
+        if (zones.Length > 0 && setup.Managers > 1)
+        {
+            setup = setup with { Managers = 3, HostsStore = true };
+        }
+
         var storms = new StormDrawer(dice, setup);
         var kinds = Enum.GetValues<FaultKind>().Where(kind => kind >= FaultKind.LoseZone && setup.Allows(kind));
         var first = new Fault(

@@ -143,7 +143,7 @@ internal sealed record Setup(SimEngine Engine)
             FaultKind.ForceFailover => !IsProtected,
             FaultKind.LoseZone => Zones.Count > 0,
             FaultKind.IsolateStandbySite or FaultKind.SwitchSite or FaultKind.LoseSite => StandbyServers > 0,
-            FaultKind.Drill => IsPlaced,
+            FaultKind.Drill => IsPlaced || HostsStore,
             _ => true,
         };
 

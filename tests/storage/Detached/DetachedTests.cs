@@ -10,7 +10,10 @@ public sealed class DetachedTests : IAsyncLifetime
         Own: ["steps"],
         Unmerged: ["leases"],
         Order: "epoch"
-    );
+    )
+    {
+        SharedOnly = ["jobs"],
+    };
 
     private readonly TempFolder _folder = new();
     private readonly SqliteTableStore _shared;
@@ -63,6 +66,27 @@ public sealed class DetachedTests : IAsyncLifetime
         Assert.Null(await ReadAsync(_shared, "leases", "mine"));
         Assert.Null(await store.ReadAsync(position, 100, Token));
         Assert.Equal(["The store is down.", ""], _notices.Select(n => n.Problem));
+    }
+
+    [Fact]
+    public async Task A_table_that_needs_the_shared_store_is_unavailable_instead_of_empty()
+    {
+        await WriteAsync(_shared, "decisions", "a", "{}");
+        await WriteAsync(_shared, "jobs", "drill", "{}");
+        var link = new InterruptedStore(_shared);
+        await using var store = Open(link, "copy");
+        await UntilAsync("the copy is whole", () => IsCopiedAsync(link, store, "a"));
+
+        await Assert.ThrowsAsync<StoreUnavailableException>(() => ReadAsync(store, "jobs", "drill"));
+        await Assert.ThrowsAsync<StoreUnavailableException>(async () =>
+            await store.QueryAsync("jobs", new RowRange("p"), Token).ToListAsync(Token)
+        );
+        await Assert.ThrowsAsync<StoreUnavailableException>(() => WriteAsync(store, "jobs", "other", "{}"));
+
+        link.IsDown = false;
+        await UntilAsync("it is back", () => Task.FromResult(store.Detached is null));
+        Assert.Equal("{}", await ReadAsync(store, "jobs", "drill"));
+        Assert.Null(await ReadAsync(store, "jobs", "other"));
     }
 
     [Fact]

@@ -77,8 +77,7 @@ internal static class DrillCommand
         Say($"The drill continues if this command ends. See 'ham4db schedule list {cluster}'.");
         while (true)
         {
-            await Task.Delay(PollInterval, cancellationToken);
-            var answer = await run.Api.GetAsync(ScheduleCommand.PathOf(job.ClusterId), cancellationToken);
+            var answer = await run.PollAsync(ScheduleCommand.PathOf(job.ClusterId), PollInterval, cancellationToken);
             var all = answer.Read<List<JobModel>>();
             var shown = job.Message;
             job = all.Find(listed => listed.Uid == job.Uid)

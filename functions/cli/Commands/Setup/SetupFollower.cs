@@ -114,8 +114,7 @@ internal sealed class SetupFollower(
                 Print($"  {remark}");
             }
 
-            await Task.Delay(Poll, cancellationToken);
-            answer = await run.Api.GetAsync(PathOf(name), cancellationToken);
+            answer = await run.PollAsync(PathOf(name), Poll, cancellationToken);
             view = answer.Read<SetupView>();
         }
     }

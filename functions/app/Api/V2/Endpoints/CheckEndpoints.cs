@@ -87,13 +87,17 @@ internal sealed class CheckEndpoints(
         lines.AddRange(await settings.CheckAsync(topology, setups, cancellationToken));
         lines.AddRange(StandbyStarts.Check(topology, setups));
         var protection = StoredProtection.Of(view, global, topology, setups);
-        lines.AddRange(
-            LastDrill.Check(
-                await store.Jobs.ListAsync(record.ClusterId, cancellationToken),
-                record.Alias.Length > 0 ? record.Alias : record.ClusterId,
-                protection.IsProtected && DrillSteps.AreSupported(topology)
-            )
-        );
+        if (store.DetachedSince is null)
+        {
+            lines.AddRange(
+                LastDrill.Check(
+                    await store.Jobs.ListAsync(record.ClusterId, cancellationToken),
+                    record.Alias.Length > 0 ? record.Alias : record.ClusterId,
+                    protection.IsProtected && DrillSteps.AreSupported(topology)
+                )
+            );
+        }
+
         return TypedResults.Json(
             new CheckView(record.ClusterId, view.Record.Alias, lines.Max(line => line.Status), lines, protection),
             V2Json.Options

@@ -51,12 +51,6 @@ internal sealed class RollingRestartEndpoints(
         var cluster = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
         var restart = await store.Restarts.FindAsync(cluster.ClusterId, cancellationToken);
 
-        // The local copy has no rolling restarts, because two managers without the store must not both continue one.
-        if (restart is null && store.DetachedSince is not null)
-        {
-            throw new StoreUnavailableException("This manager is working on its local copy. Try again.");
-        }
-
         return Show(restart ?? throw OperationException.NotFound("The cluster has had no rolling restart."));
     }
 
