@@ -27,7 +27,7 @@ static class DecisionTable
             FormerPrimaryNotFenced,
             "FormerPrimaryNotFenced",
             i => i.MayWriteUnseen && i.WasReplacedWithoutLoss,
-            "The former primary is not fenced and may still accept writes. It has no replicas, so it cannot complete a commit.",
+            "The former primary is not fenced and may still accept writes. No replica acknowledges its commits, so it cannot complete one.",
             None
         ),
         new(

@@ -16,7 +16,7 @@ public static class MemberHealth
             HealthState.Degraded,
             (_, member) => member is { WasReplacedWithoutLoss: true, IsUnfenced: true, IsLastCheckValid: false },
             names =>
-                $"The former primary {names} cannot be reached to confirm its fence. It has no replicas, so it cannot complete a commit.",
+                $"The former primary {names} cannot be reached to confirm its fence. No replica acknowledges its commits, so it cannot complete one.",
             (facts, _) => $"ham4db recoveries {facts.Topology.ClusterId}"
         ),
         new(

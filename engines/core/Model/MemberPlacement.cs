@@ -32,9 +32,7 @@ public static class MemberPlacement
 
         var (zone, sourceZone) = (replica.FindZone(), source.FindZone());
         var isElsewhere = zone.Length > 0 && sourceZone.Length > 0 && zone != sourceZone;
-        return !placement.Of(replica.Key).NeverAcknowledge
-            && replica.SharesSiteWith(source)
-            && (isElsewhere || !placement.AcrossZones);
+        return !placement.Excludes(replica.Key, source.Key) && (isElsewhere || !placement.AcrossZones);
     }
 
     /// <summary>Whether it must not acknowledge a source's commits, and did not at its last probe.</summary>

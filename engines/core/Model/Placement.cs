@@ -22,6 +22,14 @@ public sealed record Placement : StoredRecord
     public bool RestrictsAcknowledgers() =>
         AcrossZones || Servers.Any(server => server.NeverAcknowledge || server.Site != FirstSite);
 
+    /// <summary>Whether these entries alone keep a replica from acknowledging the commits of a source.</summary>
+    public bool Excludes(InstanceKey replica, InstanceKey source)
+    {
+        var (own, other) = (Of(replica), Of(source));
+        var sharesZone = own.Zone.Length > 0 && own.Zone == other.Zone;
+        return own.NeverAcknowledge || own.Site != other.Site || (AcrossZones && sharesZone);
+    }
+
     /// <summary>The placement with the entry of one server replaced.</summary>
     public Placement With(ServerPlacement server) =>
         this with

@@ -375,17 +375,11 @@ public sealed class TopologyReader(
                 (d.IsUnfenced || (!d.IsBegun && MayHaveRestarted(member))) && d.Matches(member.Snapshot)
             ),
             IsDiverged = state.Demoted.Any(d => (d.IsInvalidated || d.AwaitsDecision) && d.Matches(member.Snapshot)),
-            WasReplacedWithoutLoss = state.Demoted.Any(d => LostNothing(d, state) && d.Matches(member.Snapshot)),
+            WasReplacedWithoutLoss = state.Demoted.Any(d =>
+                d is { WasProtected: true, MayHaveCommitted: false } && d.Matches(member.Snapshot)
+            ),
         };
     }
-
-    // The rejoin corrects the recovery's verdict if it finds commits that did not wait.
-    private static bool LostNothing(DemotedInstance demotion, ClusterState state) =>
-        demotion.WasProtected
-        && Array.Exists([state.ActiveRecovery, state.LastRecovery], recovery =>
-            recovery is { Plan.Loss.Verdict: LossVerdict.None, LostReplicas: [] }
-            && recovery.Uid == demotion.RecoveryUid
-        );
 
     // A refused connection proves that a server is down only for as long as its host keeps refusing.
     private static bool MayHaveRestarted(ClusterMember member) =>

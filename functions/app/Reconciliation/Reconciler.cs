@@ -137,6 +137,7 @@ public sealed class Reconciler(
                 Successor = topology.Primary!.Key,
                 IsStranded = stray.RestartedWithoutSource,
                 WasProtected = true,
+                MayHaveCommitted = true,
             };
     }
 

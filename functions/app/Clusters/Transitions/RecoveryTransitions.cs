@@ -207,6 +207,8 @@ internal static class RecoveryTransitions
                                 ? d with
                                 {
                                     Moved = MovedBy(closed),
+                                    MayHaveCommitted =
+                                        d.MayHaveCommitted || MayLeaveCommits(closed, state.Desired.Placement),
                                     PromotedAtXid = outcome.PromotedAtXid,
                                     ReturnedStale = outcome.ReturnedStale && d.Key == active.Failed,
                                 }
@@ -382,4 +384,8 @@ internal static class RecoveryTransitions
             .Demoted.Where(d => d.IsUnfenced && d.RecoveryUid == outcome.Uid)
             .Where(_ => outcome.IsSuccessful || outcome.StaysDemoted)
             .Select(d => RecoveryRecord.Unfenced(d.Key));
+
+    private static bool MayLeaveCommits(RecoveryRecord closed, Placement? placement) =>
+        closed.Plan?.Loss.Verdict != LossVerdict.None
+        || closed.LostReplicas.Any(replica => placement?.Excludes(replica, closed.Failed) != true);
 }

@@ -106,6 +106,9 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>It lost its role in a protected cluster, without loss: what only it has was never acknowledged.</summary>
     public bool WasProtected { get; init; }
 
+    /// <summary>It kept a replica, or commits were found on it that did not wait. It may then have acknowledged ones after all.</summary>
+    public bool MayHaveCommitted { get; init; }
+
     /// <summary>An operator promoted a standby site in place of its own, and accepted the loss of what only it has.</summary>
     public bool LostItsSite { get; init; }
 
@@ -138,6 +141,7 @@ public sealed record DemotedInstance : StoredRecord
             Successor = Successor,
             PromotedAt = PromotedAt,
             WasProtected = WasProtected,
+            MayHaveCommitted = MayHaveCommitted,
             LostItsSite = LostItsSite,
         };
 }
