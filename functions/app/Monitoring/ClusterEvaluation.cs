@@ -178,33 +178,31 @@ public sealed class ClusterEvaluation(
         || cluster.State
             is not { ActiveRecovery: null, ActiveOperation: null, Demoted.Count: 0, Detections.Count: 0, Block: null };
 
-    // After a recovery or an operation everything that was seen before it is out of date, and so is a demoted primary after its rejoin.
+    // A recovery or an operation outdates every probe, and the end of a demotion or a downtime that of its server.
     private async Task RefreshAsync(ClusterState state, CancellationToken cancellationToken)
     {
-        var demoted = cluster.State.Demoted;
+        var (demoted, downtimes) = (cluster.State.Demoted, cluster.State.Downtimes);
         cluster.State = state;
-        foreach (var rejoined in demoted.Where(before => cluster.State.Demoted.All(d => d.Key != before.Key)))
+        var rejoined = demoted.Where(before => state.Demoted.All(d => d.Key != before.Key)).ToList();
+        foreach (var unfenced in rejoined.Where(demotion => demotion.IsUnfenced))
         {
-            if (cluster.Instances.TryGetValue(rejoined.Key, out var instance))
-            {
-                instance.ProbeSoon();
-            }
-
-            if (rejoined.IsUnfenced)
-            {
-                await fence.WithdrawAsync(rejoined.Key, cancellationToken);
-            }
+            await fence.WithdrawAsync(unfenced.Key, cancellationToken);
         }
 
         var ended = (state.LastRecovery?.Uid, state.LastRecovery?.Epoch, state.LastOperation?.Uid);
-        if (ended == _last)
-        {
-            return;
-        }
+        var hasWorkEnded = ended != _last;
         _last = ended;
-        await probes.ProbeAsync(
-            cluster.Instances.Values.Where(i => !cluster.State.Demoted.Any(d => d.Key == i.Key)),
-            cancellationToken
-        );
+        var outdated = cluster
+            .Instances.Values.Where(instance => hasWorkEnded || HasReturned(instance.Key))
+            .Where(instance => state.Demoted.All(d => d.Key != instance.Key))
+            .ToList();
+        if (outdated.Count > 0)
+        {
+            await probes.ProbeAsync(outdated, cancellationToken);
+        }
+
+        bool HasReturned(InstanceKey key) =>
+            rejoined.Exists(demotion => demotion.Key == key)
+            || (downtimes.Count > 0 && downtimes.Keys.Except(state.Downtimes.Keys).Contains(FleetTables.RowKey(key)));
     }
 }

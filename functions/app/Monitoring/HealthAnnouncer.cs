@@ -33,7 +33,7 @@ public sealed class HealthAnnouncer(
             return;
         }
 
-        if (record.Findings.Any(cluster.RestsOnOneTimeout))
+        if (cluster.Instances.Values.Any(instance => instance.HasTimedOutOnce))
         {
             return;
         }

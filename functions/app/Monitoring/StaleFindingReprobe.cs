@@ -14,7 +14,7 @@ internal static class StaleFindingReprobe
                     AnalysisCode.DeadPrimaryAndReplicas
                     or AnalysisCode.AllPrimaryReplicasNotReplicating
                     or AnalysisCode.AllPrimaryReplicasNotReplicatingOrDead => f.Instance,
-                    AnalysisCode.LockedSemiSyncPrimaryHypothesis => f.Instance,
+                    AnalysisCode.LockedSemiSyncPrimaryHypothesis or AnalysisCode.NoSynchronousStandby => f.Instance,
                     AnalysisCode.FirstTierReplicaFailingToConnectToPrimary => topology.SourceOf(f.Instance)?.Key,
                     _ => (InstanceKey?)null,
                 }

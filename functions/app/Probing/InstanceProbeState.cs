@@ -34,6 +34,9 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>Full probes that failed in a row.</summary>
     public int Failures { get; private set; }
 
+    /// <summary>Only its latest probe has failed, and that may merely have been slow.</summary>
+    public bool HasTimedOutOnce => Failures == 1 && Member.IsSilent;
+
     /// <summary>Liveness questions that went unanswered in a row.</summary>
     public int MissedAnswers { get; private set; }
 

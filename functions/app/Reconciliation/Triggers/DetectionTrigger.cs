@@ -16,6 +16,9 @@ public sealed class DetectionTrigger(
     ILogger<DetectionTrigger> logger
 )
 {
+    // A PostgreSQL standby tries every 5 s by default.
+    private static readonly TimeSpan ReconnectTime = TimeSpan.FromSeconds(7);
+
     /// <summary>Tells it, where it is news.</summary>
     public async Task SignalAsync(
         ClusterRecord record,
@@ -85,8 +88,22 @@ public sealed class DetectionTrigger(
             // The last probe of the old primary can be older than the promotion, as after a change of the store.
             AnalysisCode.DuplicatePrimary => cluster.State.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }
                 || topology.Members.Values.Any(member => member is { IsLastCheckValid: true, PredatesTerm: true }),
+            AnalysisCode.AllPrimaryReplicasNotReplicating
+            or AnalysisCode.AllIntermediatePrimaryReplicasFailingToConnectOrDead
+            or AnalysisCode.AllIntermediatePrimaryReplicasNotReplicating => AwaitsReconnect(
+                topology.Members[finding.Instance],
+                topology
+            ),
             _ => false,
         };
+
+    private static bool AwaitsReconnect(ClusterMember source, ClusterTopology topology) =>
+        source.Restarts > 0
+        && topology
+            .ReplicasOf(source.Key)
+            .Any(replica =>
+                replica.IsLastCheckValid && replica.LastChecked < source.Snapshot.FindStart() + ReconnectTime
+            );
 
     private async Task SettleLostAsync(
         ClusterTopology topology,
