@@ -10,7 +10,7 @@ namespace Ham4Db.Agent.Actions;
 
 /// <summary>
 /// Every operation of this agent, running and past, with the epoch, the fence and the state of the data folder:
-/// in memory and, before anything depends on it, on disk. Only a fence and its undo go on without the disk.
+/// in memory and, before anything depends on it, on disk. Only what ends an outage goes on without the disk.
 /// </summary>
 internal sealed class OperationDesk
 {
@@ -45,7 +45,7 @@ internal sealed class OperationDesk
             operation.Message = $"Interrupted because the agent stopped. Last step: {operation.Message}";
             operation.EndedAtUnixMs = Now;
             operation.Revision++;
-            store.SaveOperation(
+            SaveEnd(
                 operation.OperationId,
                 stored with
                 {
@@ -116,6 +116,21 @@ internal sealed class OperationDesk
     /// <summary>Takes a request, if it may be begun now.</summary>
     /// <returns>Whether the caller must do it now, or what became of it already.</returns>
     public (Operation? Known, Refusal? Refusal) Begin(ActRequest request)
+    {
+        try
+        {
+            return Admit(request);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return (
+                null,
+                new(StatusCode.FailedPrecondition, $"The agent cannot write its state directory: {e.Message}")
+            );
+        }
+    }
+
+    private (Operation? Known, Refusal? Refusal) Admit(ActRequest request)
     {
         lock (_lock)
         {
@@ -384,6 +399,7 @@ internal sealed class OperationDesk
         try
         {
             _store.SaveOperation(id, ended);
+            _unsavedEnds.Remove(id);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -400,8 +416,15 @@ internal sealed class OperationDesk
         }
     }
 
-    // A full disk must neither leave a replaced primary running nor keep a switchover's write stop open.
-    private static bool IsUrgent(Protocol.Action action) => action is Protocol.Action.Fence or Protocol.Action.Resume;
+    // A full disk must not leave a replaced primary running, keep a switchover's write stop open, or hold up a failover.
+    // A failover's requests need a lock that ends with this process, so the next one refuses them without the epoch.
+    private static bool IsUrgent(Protocol.Action action) =>
+        action
+            is Protocol.Action.Fence
+                or Protocol.Action.Resume
+                or Protocol.Action.Failover
+                or Protocol.Action.SetConnectionMode
+                or Protocol.Action.SetWritable;
 
     private static bool TryWrite(System.Action write, bool isUrgent)
     {

@@ -19,7 +19,7 @@ public sealed class FullDiskTests : IDisposable
     public void An_operation_that_cannot_be_recorded_keeps_no_other_out()
     {
         _store.IsFull = true;
-        Assert.Throws<IOException>(() => _desk.Begin(Start("first")));
+        Assert.Contains("No space left", _desk.Begin(Start("first")).Refusal?.Message, StringComparison.Ordinal);
 
         _store.IsFull = false;
         Assert.Null(_desk.Get("first"));
@@ -58,6 +58,21 @@ public sealed class FullDiskTests : IDisposable
 
         var restarted = new OperationDesk(_store, TimeProvider.System);
         Assert.Equal((7UL, "replaced"), (restarted.State.Epoch, restarted.State.FenceReason));
+    }
+
+    [Fact]
+    public void An_agent_with_an_interrupted_operation_starts_on_a_full_disk()
+    {
+        _desk.Begin(Start("first"));
+        _store.IsFull = true;
+
+        var restarted = new OperationDesk(_store, TimeProvider.System);
+        Assert.Equal(OperationStatus.OperationInterrupted, restarted.Get("first")!.Status);
+
+        _store.IsFull = false;
+        restarted.Begin(Start("first"));
+        restarted.End("first", OperationStatus.OperationSucceeded, "done");
+        Assert.Equal(OperationStatus.OperationSucceeded, restarted.Get("first")!.Status);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
