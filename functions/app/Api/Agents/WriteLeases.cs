@@ -66,6 +66,10 @@ internal sealed class WriteLeases(
             return Withheld with
             {
                 IsUnopposed = isUnopposed,
+                // A replica's own confirmation needs no store. It must not wake a primary, because the replica may have restarted.
+                Replicas = report.IsSuspended
+                    ? []
+                    : [.. terms.Replicas.Where(replica => replica.ConfirmedMillisecondsAgo is not null)],
                 HasCurrentTerm =
                     isUnopposed && report.IsSuspended && await IsTermCurrentAsync(entry!, cancellationToken),
             };
