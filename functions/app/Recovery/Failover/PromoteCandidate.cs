@@ -30,7 +30,8 @@ public sealed class PromoteCandidate(
     CommitLockRelease commitLock,
     PromotionOutcomes promotions,
     SilentCandidates silent,
-    FleetStore store
+    FleetStore store,
+    TimeProvider time
 )
 {
     // After a lost connection, a second try finds out whether the first one took effect.
@@ -250,7 +251,11 @@ public sealed class PromoteCandidate(
         var returning = input.Request.ReplacesLiving ? null : oldPrimary.WaitAsync(input, caughtUp.Token);
         try
         {
-            await catchUp.RunAsync(input, candidate, snapshot, ThrowIfReturned, cancellationToken);
+            var watch = new SilenceWatch(engines.For(candidate.Key), candidate.Key, time);
+            await watch.RunAsync(
+                token => catchUp.RunAsync(input, candidate, snapshot, ThrowIfReturned, token),
+                cancellationToken
+            );
             ThrowIfReturned();
         }
         finally
