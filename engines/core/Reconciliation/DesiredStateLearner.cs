@@ -167,7 +167,10 @@ public static class DesiredStateLearner
                 };
         }
 
-        var hasRestartedWhileStarted = entry?.Seen is { IsStarted: true } seen && seen.Restarts != member.Restarts;
+        // A restart stops replication, and so does the rejoin of a replica that has missed a change of the primary.
+        var mayBeInterrupted =
+            entry?.Seen is { IsStarted: true } seen
+            && (seen.Restarts != member.Restarts || entry.FormerSource is not null);
 
         // An interrupted promotion can leave the source side on, which blocks the applier of a server without replicas.
         var mayWait =
@@ -175,7 +178,7 @@ public static class DesiredStateLearner
             || !topology.Primary!.HoldsProtectedTerm
             || topology.ReplicasOf(member.Key).Count > 0;
         entry = LearnSettings(entry ?? new DesiredMember { Key = member.Key }, member);
-        var isOwedStart = entry.WasInterrupted || (hasRestartedWhileStarted && topology.Primary!.HoldsProtectedTerm);
+        var isOwedStart = entry.WasInterrupted || (mayBeInterrupted && topology.Primary!.HoldsProtectedTerm);
         var source = topology.SourceOf(member.Key)?.Key ?? channel.Source;
         var isFormerPrimary = source == replaced || topology.SourceOf(member.Key) is { IsDemoted: true };
         var hasMissedChange = isFormerPrimary && !(member.IsLastCheckValid && channel.IsRunning);

@@ -57,14 +57,14 @@ public sealed class ExecuteOperation(
             (s.Stage, s.Action, s.Target, s.From, s.Source, s.Value);
     }
 
-    // If the store is lost during a repair, only the agents can show that no operator has stopped the replica.
+    // If the store is lost during a repair, only the agents can show that no operator has stopped the replica or the writes.
     private async Task TellAgentsAsync(OperationRequest request, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(request.ClusterId, cancellationToken);
         if (
             store.DetachedSince is null
             && state.Term is { IsProtected: true }
-            && TermCopy.IsBeingRepaired(state, request.Instance)
+            && (TermCopy.IsBeingRepaired(state, request.Instance) || state.Term.OwedSince is not null)
         )
         {
             await terms.SaveAsync(request.ClusterId, state, TermCopy.MembersOf(state), AgentTerms.ReadTimeout);
