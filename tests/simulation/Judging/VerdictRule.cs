@@ -36,9 +36,20 @@ internal sealed class VerdictRule(Truth truth)
         var isWatchedThroughout = truth.Strikes.TrueForAll(strike =>
             strike.HitsAgent
             || strike.HitsRouter
-            || strike.Kind is FaultKind.Switchover or FaultKind.KillManager or FaultKind.RestartManager
+            || strike.IsSwitchover
+            || strike.Kind
+                is FaultKind.RollingRestart
+                    or FaultKind.Rebuild
+                    or FaultKind.ManagerDiskFull
+                    or FaultKind.KillManager
+                    or FaultKind.RestartManager
         );
-        var failure = said.Detections.FirstOrDefault(code => code.StartsWith("dead", StringComparison.Ordinal));
+
+        // Two faults of Ham4Db's own parts can leave work half done, which deserves an alert.
+        var isRoutine = truth.Setup.IsProtected && truth.Strikes.Count == 1;
+        var failure = said.Detections.FirstOrDefault(code =>
+            isRoutine || code.StartsWith("dead", StringComparison.Ordinal)
+        );
         if (isWatchedThroughout && failure is not null)
         {
             truth.Report(ViolationKind.FalseAlert, $"The alert {failure} was raised, although no server has failed.");

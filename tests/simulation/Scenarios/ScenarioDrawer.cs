@@ -15,6 +15,9 @@ internal sealed class ScenarioDrawer(Dice dice)
     /// <summary>The seeds from this one on draw protected clusters in which a part stays down while others fail.</summary>
     public const int FirstDegradedSeed = 400_000_000;
 
+    /// <summary>The seeds from this one on draw protected clusters in which one of Ham4Db's own parts has a defect.</summary>
+    public const int FirstOwnPartSeed = 500_000_000;
+
     // The managers read a router each second.
     private const int RouterGapLead = 2000;
 
@@ -23,13 +26,14 @@ internal sealed class ScenarioDrawer(Dice dice)
         var drawer = new ScenarioDrawer(new Dice(seed));
         var scenario = seed switch
         {
+            >= FirstOwnPartSeed => drawer.DrawOwnPart(seed),
             >= FirstDegradedSeed => drawer.DrawDegraded(seed),
             >= FirstInterruptedSeed => drawer.DrawInterrupted(seed),
             >= FirstRecommendedSeed => drawer.DrawRecommended(seed),
             >= FirstPlacedSeed => drawer.DrawPlaced(seed),
             _ => drawer.DrawFaults(seed, drawer.DrawSetup()),
         };
-        return drawer.AddRouterGap(scenario);
+        return seed >= FirstOwnPartSeed ? scenario : drawer.AddRouterGap(scenario);
     }
 
     // Such a gap matters only if it lasts, and is there before the primary changes.
@@ -60,6 +64,12 @@ internal sealed class ScenarioDrawer(Dice dice)
     {
         var setup = dice.Chance(50) ? DrawRecommendedSetup() : DrawProtected(dice.OneOf(Enum.GetValues<SimEngine>()));
         return new(seed, setup, new DegradationDrawer(dice, setup).Draw());
+    }
+
+    private Scenario DrawOwnPart(int seed)
+    {
+        var setup = dice.Chance(25) ? DrawRecommendedSetup() : DrawProtected(dice.OneOf(Enum.GetValues<SimEngine>()));
+        return new(seed, setup, new OwnPartDrawer(dice, setup).Draw());
     }
 
     private Setup DrawRecommendedSetup() =>

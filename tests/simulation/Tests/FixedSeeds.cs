@@ -9,6 +9,7 @@ public sealed class FixedSeeds
     private const int Count = 500;
     private const int PlacedCount = 40;
     private const int RecommendedCount = 20;
+    private const int OwnPartCount = 20;
     private const int SearchedForRareFaults = 10_000;
 
     internal List<RoundResult> Results { get; } = new Campaign(jobs: 1).Play(Draw());
@@ -20,7 +21,8 @@ public sealed class FixedSeeds
         var seeds = Enumerable
             .Range(1, SearchedForRareFaults)
             .Concat(Enumerable.Range(ScenarioDrawer.FirstPlacedSeed, PlacedCount))
-            .Concat(Enumerable.Range(ScenarioDrawer.FirstRecommendedSeed, RecommendedCount));
+            .Concat(Enumerable.Range(ScenarioDrawer.FirstRecommendedSeed, RecommendedCount))
+            .Concat(Enumerable.Range(ScenarioDrawer.FirstOwnPartSeed, OwnPartCount));
         foreach (var scenario in seeds.Select(ScenarioDrawer.Draw))
         {
             var known = drawn.Count;
