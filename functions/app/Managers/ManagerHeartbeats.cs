@@ -131,7 +131,7 @@ public sealed class ManagerHeartbeats(
         }
     }
 
-    /// <summary>Whether a manager has given no sign of life for so long that others go on with what it did.</summary>
+    /// <summary>Whether others continue a manager's work, because it is silent or cannot record its next step.</summary>
     public bool IsGone(string name)
     {
         if (name.Length == 0 || name == Name || !IsInTouch)
@@ -150,7 +150,7 @@ public sealed class ManagerHeartbeats(
             {
                 seen = _seen[name] = new Seen(Record: null, time.GetTimestamp());
             }
-            return !IsLiving(seen);
+            return !IsLiving(seen) || (seen.Record is { IsDiskFull: true } && !_isDiskFull);
         }
     }
 
