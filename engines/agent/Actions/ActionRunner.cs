@@ -173,6 +173,12 @@ internal sealed class ActionRunner(
         {
             // The agent ends; the next one finds it on disk as interrupted.
         }
+        catch (IOException e) when (request.Action == Action.Install && !desk.CanRecord())
+        {
+            // The server may be stopped, and an undo needs the journal too. The manager repeats the request, as after a crash.
+            desk.End(request.OperationId, OperationStatus.OperationInterrupted, e.Message);
+            Log.Failed(logger, request.Action, request.OperationId, e.Message);
+        }
         catch (Exception e) when (e is ActionFailedException or IOException or UnauthorizedAccessException)
         {
             desk.End(

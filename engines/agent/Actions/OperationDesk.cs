@@ -10,7 +10,7 @@ namespace Ham4Db.Agent.Actions;
 
 /// <summary>
 /// Every operation of this agent, running and past, with the epoch, the fence and the state of the data folder:
-/// in memory and, before anything depends on it, on disk. Only what ends an outage goes on without the disk.
+/// in memory and, before anything depends on it, on disk. Only urgent actions go on without the disk.
 /// </summary>
 internal sealed class OperationDesk
 {
@@ -300,6 +300,8 @@ internal sealed class OperationDesk
         }
     }
 
+    public bool CanRecord() => _store.TryWrite();
+
     /// <summary>Writes the state again if a full disk has kept it in memory only.</summary>
     public void Flush()
     {
@@ -416,15 +418,17 @@ internal sealed class OperationDesk
         }
     }
 
-    // A full disk must not leave a replaced primary running, keep a switchover's write stop open, or hold up a failover.
-    // A failover's requests need a lock that ends with this process, so the next one refuses them without the epoch.
+    // These end an outage, bring a member back or free space. After a restart, the agent has forgotten their epoch, but
+    // also the lock that the requests of a recovery need.
     private static bool IsUrgent(Protocol.Action action) =>
         action
             is Protocol.Action.Fence
                 or Protocol.Action.Resume
                 or Protocol.Action.Failover
                 or Protocol.Action.SetConnectionMode
-                or Protocol.Action.SetWritable;
+                or Protocol.Action.SetWritable
+                or Protocol.Action.Start
+                or Protocol.Action.Discard;
 
     private static bool TryWrite(System.Action write, bool isUrgent)
     {

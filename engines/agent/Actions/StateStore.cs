@@ -19,6 +19,7 @@ internal class StateStore
     private readonly string _term;
     private readonly string _drill;
     private readonly string _test;
+    private readonly Lock _testing = new();
 
     public StateStore(string folder)
     {
@@ -58,9 +59,12 @@ internal class StateStore
     {
         try
         {
-            Replace(_test, new byte[TestBytes]);
-            File.Delete(_test);
-            return true;
+            lock (_testing)
+            {
+                Replace(_test, new byte[TestBytes]);
+                File.Delete(_test);
+                return true;
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -123,7 +123,12 @@ internal sealed class RebuildActions(
 
     private async Task DiscardAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {
-        journal.Mark(request.Order, Closed);
+        // The copy may have filled the disk, and the mark then has to wait for its removal.
+        if (desk.CanRecord())
+        {
+            journal.Mark(request.Order, Closed);
+        }
+
         if (desk.State.HalfBuiltBy is not null)
         {
             progress.Warn("The data directory is incomplete, so no files were removed. Rebuild the server again.");
@@ -132,6 +137,8 @@ internal sealed class RebuildActions(
         {
             await data.DiscardAsync(request, progress, cancellationToken);
         }
+
+        journal.Mark(request.Order, Closed);
     }
 
     private async Task EnsureReplaceableAsync(ActRequest request, CancellationToken cancellationToken)

@@ -19,23 +19,23 @@ public sealed class FullDiskTests : IDisposable
     public void An_operation_that_cannot_be_recorded_keeps_no_other_out()
     {
         _store.IsFull = true;
-        Assert.Contains("No space left", _desk.Begin(Start("first")).Refusal?.Message, StringComparison.Ordinal);
+        Assert.Contains("No space left", _desk.Begin(Stop("first")).Refusal?.Message, StringComparison.Ordinal);
 
         _store.IsFull = false;
         Assert.Null(_desk.Get("first"));
-        Assert.Equal((null, null), _desk.Begin(Start("second")));
+        Assert.Equal((null, null), _desk.Begin(Stop("second")));
     }
 
     [Fact]
     public void An_operation_ends_although_its_end_cannot_be_recorded()
     {
-        _desk.Begin(Start("first"));
+        _desk.Begin(Stop("first"));
         _store.IsFull = true;
         _desk.End("first", OperationStatus.OperationSucceeded, "done");
 
         _store.IsFull = false;
         Assert.Equal(OperationStatus.OperationSucceeded, _desk.Get("first")!.Status);
-        Assert.Equal((null, null), _desk.Begin(Start("second")));
+        Assert.Equal((null, null), _desk.Begin(Stop("second")));
     }
 
     [Fact]
@@ -63,21 +63,21 @@ public sealed class FullDiskTests : IDisposable
     [Fact]
     public void An_agent_with_an_interrupted_operation_starts_on_a_full_disk()
     {
-        _desk.Begin(Start("first"));
+        _desk.Begin(Stop("first"));
         _store.IsFull = true;
 
         var restarted = new OperationDesk(_store, TimeProvider.System);
         Assert.Equal(OperationStatus.OperationInterrupted, restarted.Get("first")!.Status);
 
         _store.IsFull = false;
-        restarted.Begin(Start("first"));
+        restarted.Begin(Stop("first"));
         restarted.End("first", OperationStatus.OperationSucceeded, "done");
         Assert.Equal(OperationStatus.OperationSucceeded, restarted.Get("first")!.Status);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    private static ActRequest Start(string id) => new() { OperationId = id, Action = Protocol.Action.Start };
+    private static ActRequest Stop(string id) => new() { OperationId = id, Action = Protocol.Action.Stop };
 
     private sealed class FillableStore(string folder) : StateStore(folder)
     {
