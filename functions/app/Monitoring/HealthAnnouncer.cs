@@ -2,6 +2,7 @@ using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Reconciliation.Triggers;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Publishing;
 using Ham4Db.Functions.Store.Caches;
@@ -12,6 +13,7 @@ namespace Ham4Db.Functions.Monitoring;
 /// <summary>Tells the webhooks that ask for it when a cluster's verdict changes.</summary>
 public sealed class HealthAnnouncer(
     MonitoredCluster cluster,
+    OwnerPrecedence precedence,
     HookEvents hooks,
     GlobalSwitchCache globalSwitch,
     Ham4DbOptions options,
@@ -33,7 +35,7 @@ public sealed class HealthAnnouncer(
             return;
         }
 
-        if (cluster.Instances.Values.Any(instance => instance.HasTimedOutOnce))
+        if (precedence.LeavesAlerts || cluster.Instances.Values.Any(instance => instance.HasTimedOutOnce))
         {
             return;
         }

@@ -11,6 +11,7 @@ namespace Ham4Db.Functions.Reconciliation.Triggers;
 public sealed class DetectionTrigger(
     MonitoredCluster cluster,
     StartThrottle starts,
+    OwnerPrecedence precedence,
     Ham4DbOptions options,
     TimeProvider time,
     ILogger<DetectionTrigger> logger
@@ -27,7 +28,11 @@ public sealed class DetectionTrigger(
         CancellationToken cancellationToken
     )
     {
-        await DetectAsync(record, topology, client, cancellationToken);
+        if (!precedence.LeavesAlerts)
+        {
+            await DetectAsync(record, topology, client, cancellationToken);
+        }
+
         await SettleLostAsync(topology, client, cancellationToken);
     }
 

@@ -89,6 +89,7 @@ public sealed class RecoveryTrigger(
         );
         if (isStarted && !IsHeldBack(request, now))
         {
+            precedence.NoteRecovery();
             Log.Recovering(logger, request.Primary, cluster.Id);
         }
     }

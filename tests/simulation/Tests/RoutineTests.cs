@@ -1,0 +1,54 @@
+using Ham4Db.Simulator.Commands;
+using Ham4Db.Simulator.Scenarios;
+using Xunit;
+
+namespace Ham4Db.Simulator.Tests;
+
+/// <summary>What one ordinary event costs in the recommended layout. The judge's own limits allow much more.</summary>
+public sealed class RoutineTests(SharedPlayer shared) : IClassFixture<SharedPlayer>
+{
+    [Theory]
+    [InlineData("MariaDb")]
+    [InlineData("PostgreSql")]
+    public void A_drill_switches_back_although_its_failover_stops_the_store(string engine)
+    {
+        var transcript = Play(engine, FaultKind.Drill, Detail.Events);
+
+        var duringDrill = transcript.TakeWhile(line => !line.Contains("OVER  Drill", StringComparison.Ordinal));
+        Assert.Contains(duringDrill, line => line.Contains("db1 ACCEPTS WRITES", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("MariaDb")]
+    [InlineData("MySql")]
+    public void Only_one_manager_reopens_a_primary_that_has_restarted(string engine)
+    {
+        var transcript = Play(engine, FaultKind.RestartServer, Detail.EventsAndLogs);
+
+        Assert.Single(transcript, line => line.Contains("(ReadOnlyPrimary) of db1", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("MariaDb")]
+    [InlineData("PostgreSql")]
+    public void Only_one_manager_reports_the_loss_of_the_primarys_host(string engine)
+    {
+        var transcript = Play(engine, FaultKind.PowerFailure, Detail.EventsAndLogs, seconds: 20);
+
+        Assert.Single(transcript, line => line.Contains("DeadPrimary on db1", StringComparison.Ordinal));
+    }
+
+    private IReadOnlyList<string> Play(string engine, FaultKind kind, Detail detail, int seconds = 3)
+    {
+        var setup = new Setup(Enum.Parse<SimEngine>(engine))
+        {
+            Managers = 3,
+            HostsStore = true,
+            HasRouter = true,
+        };
+        var fault = new Fault(kind, FaultTarget.Primary, FaultTrigger.Milliseconds, After: 700, seconds * 1000);
+        var result = shared.Player.Play(new Scenario(Seed: 1, setup, [fault]), detail);
+        Assert.Empty(result.Violations);
+        return result.Transcript;
+    }
+}
