@@ -101,7 +101,7 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
             .AddSingleton(new AgentPorts { Grpc = Port, Http = Port + 1 })
             .AddSingleton<StateStore>(new FillableStore(options.StateFolder, Host))
             .AddSingleton<ServerProcess>(new SimServerProcess(options.Database, server))
-            .AddSingleton<DiskSpace>(new FillableDisk(Host))
+            .AddSingleton<DiskSpace>(new FillableDisk(server))
             .AddSingleton<HttpClients>(new AgentHttp(site, process))
             .AddSingleton<IDatabase>(database)
             .AddSingleton<IDataReplacement>(new SimReplacement(database, _copy))
@@ -132,7 +132,8 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
             },
         };
 
-    private sealed class FillableDisk(Host host) : DiskSpace
+    // The agent measures only the server's file systems, and no server keeps writing to one that is full.
+    private sealed class FillableDisk(Server server) : DiskSpace
     {
         private const long Size = 100L << 30;
 
@@ -142,7 +143,7 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
                 {
                     Path = dataFolder,
                     TotalBytes = Size,
-                    FreeBytes = host.IsDiskFull ? 0 : Size / 2,
+                    FreeBytes = server.IsDiskFull ? 0 : Size / 2,
                 },
             ];
     }
