@@ -1,3 +1,4 @@
+using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.MySql;
 using Ham4Db.Agent.Protocol;
@@ -71,6 +72,52 @@ public sealed class RebuildGuardTests
             );
             Assert.True(operation.Message.Contains(message, StringComparison.Ordinal), operation.Message);
         }
+    }
+
+    [Fact]
+    public async Task A_state_directory_that_fills_up_during_the_installation_leaves_a_running_server_and_no_copy()
+    {
+        await using var topology = await Topology.StartAsync(new() { Layout = new([-1, 0]), SemiSync = false }, Token);
+        var server = topology.Servers[1];
+        await using var donorHost = await MySqlAgent.StartAsync(topology.Primary);
+        await using var host = await MySqlAgent.StartAsync(server);
+        donorHost.Kill();
+        host.Kill();
+        await using var disk = await SmallDisk.CreateAsync(1, Token);
+        var options = OptionsOf(server) with { StateFolder = disk.Folder };
+        await using var donor = await RunningAgent.StartAsync(OptionsOf(topology.Primary));
+        await using var agent = await RunningAgent.StartAsync(options);
+        var terms = new RebuildTerms
+        {
+            DonorAgentHost = "127.0.0.1",
+            DonorAgentPort = donor.Ports.Grpc,
+            Offer = donor.Part<BackupDonor>().Offer(),
+            Confirmed = true,
+        };
+        var copy = Path.Combine(options.Database.MySql.WorkFolder, "ham4db-copy");
+        await agent.SucceedAsync(Request(Action.Copy));
+        Assert.True(Directory.Exists(copy));
+
+        // Without a wait, the call returns as soon as the operation is recorded.
+        await agent.Part<ActionRunner>().ActAsync(Request(Action.Install), "test", Token);
+        disk.Fill();
+        var installation = await agent.ActAsync(Request(Action.Install));
+
+        Assert.Contains("No space left", installation.Message, StringComparison.Ordinal);
+        await agent.SucceedAsync(Request(Action.Discard));
+        Assert.False(Directory.Exists(copy));
+        await server.ExecuteAsync("DO 1", Token);
+
+        ActRequest Request(Action action) =>
+            new()
+            {
+                OperationId = $"first-{action}",
+                Action = action,
+                Order = "first",
+                SourceHost = topology.Primary.Host,
+                SourcePort = topology.Primary.Port,
+                Rebuild = terms,
+            };
     }
 
     private static AgentOptions OptionsOf(DatabaseServer server) =>

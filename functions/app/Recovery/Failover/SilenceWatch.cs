@@ -1,6 +1,4 @@
-using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Inventory;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 
@@ -38,9 +36,9 @@ internal sealed class SilenceWatch(IDatabaseEngine engine, InstanceKey key, Time
         while (true)
         {
             await Task.Delay(Pause, time, cancellationToken);
-            
-// A canceled ping would close the connection that the monitor shares.
-var answer = await engine.PingAsync(key, ProbeTimeouts.Patient, CancellationToken.None);
+
+            // A canceled ping would close the connection that the monitor shares.
+            var answer = await engine.PingAsync(key, ProbeTimeouts.Patient, CancellationToken.None);
             missed = answer is { IsAlive: false, Failure.Kind: ProbeFailureKind.Timeout } ? missed + 1 : 0;
             if (missed == MostMissedPings)
             {

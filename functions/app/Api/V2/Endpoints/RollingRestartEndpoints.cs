@@ -5,7 +5,6 @@ using Ham4Db.Functions.RollingRestarts;
 using Ham4Db.Functions.Services;
 using Ham4Db.Functions.State.Operations;
 using Ham4Db.Functions.Store;
-using Ham4Db.Storage;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
