@@ -1,4 +1,5 @@
 using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Reconciliation;
@@ -12,6 +13,7 @@ namespace Ham4Db.Functions.Monitoring;
 public sealed class ClusterMonitor(
     MonitoredCluster cluster,
     BackgroundTasks background,
+    AgentDirectory agents,
     FullProbes probes,
     RoundLimit rounds,
     LivenessChecks liveness,
@@ -98,6 +100,9 @@ public sealed class ClusterMonitor(
     {
         await cluster.LoadAsync(directory, cancellationToken);
         await pseudoGtid.LoadAsync(cancellationToken);
+
+        // Only its agent can probe openGauss, so a manager that has just started would take every member for dead.
+        await agents.LoadForAsync(directory.Select(entry => entry.Key));
         if (probes.FindDue() is { Count: > 0 } due)
         {
             _ticksWaited = await rounds.TryRunAsync(_ticksWaited, () => RunRoundAsync(due, client, cancellationToken))
