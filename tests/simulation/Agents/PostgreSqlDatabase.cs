@@ -190,6 +190,7 @@ internal sealed class PostgreSqlDatabase(PostgreSqlServer server, AgentOptions o
         if (_server.Signal is { Order: not null } && !(IsUp && _server.IsStandby))
         {
             RemoveFence();
+            _server.ResumeReign();
         }
     }
 
