@@ -1,12 +1,19 @@
+using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Store;
 using Ham4Db.Simulator.Agents;
 using Ham4Db.Simulator.Engines;
 using Ham4Db.Simulator.Scenarios;
+using Ham4Db.Simulator.Servers;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Simulator.Faults;
 
 /// <summary>The faults of Ham4Db's own parts: managers, their store, agents and the router.</summary>
 internal sealed class ServiceFaults(Site site, Backups backups)
 {
+    // No round draws this variant. It stands for the merge of a manager whose promotion the others have undone.
+    private const int OutdatedRoute = 60;
+
     public Task RunAsync(Blow blow)
     {
         var manager = blow.Manager;
@@ -46,6 +53,11 @@ internal sealed class ServiceFaults(Site site, Backups backups)
             FaultKind.StallStore => blow.DuringAsync(
                 "writes to the store stall",
                 () => Backups.StoreOf(site).StalledUntil = site.World.Now + blow.Fault.Duration,
+                () => { }
+            ),
+            FaultKind.RestoreStore when blow.Fault.Variant == OutdatedRoute => blow.DuringAsync(
+                $"the store gets a route to {blow.Server}",
+                () => Misroute(blow.Server),
                 () => { }
             ),
             FaultKind.RestoreStore => RestoreStoreAsync(blow),
@@ -122,5 +134,17 @@ internal sealed class ServiceFaults(Site site, Backups backups)
 
             Backups.StoreOf(site).Clear();
         }
+    }
+
+    private void Misroute(Server replica)
+    {
+        var tables = Backups.StoreOf(site);
+        var row = tables.Get(FleetTables.Routes, FleetTables.Routes, site.ClusterId)!;
+        var route = FleetJson.Read<ClusterRoute>(row.Json) with { Primary = replica.Key() };
+        tables.Write(
+            FleetTables.Routes,
+            [new RowWrite(WriteKind.Upsert, row.PartitionKey, row.RowKey, FleetJson.Write(route))]
+        );
+        site.Router!.Set(replica, isHeld: false);
     }
 }
