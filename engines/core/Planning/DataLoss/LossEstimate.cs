@@ -215,6 +215,21 @@ static class LossEstimate
             );
         }
 
+        if (
+            old is
+            {
+                Key.Engine: DatabaseEngine.OpenGauss,
+                LostAtRestart.Length: > 0,
+                Snapshot.SemiSync.ConnectedReplicas: > 0
+            }
+        )
+        {
+            return (
+                $"A standby has followed {old.Key} after its restart with stale data: acknowledged transactions may be lost.",
+                false
+            );
+        }
+
         if (old.Snapshot.SemiSync.GoesOnAlone)
         {
             return (
