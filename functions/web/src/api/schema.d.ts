@@ -756,6 +756,7 @@ export interface components {
             isStranded?: boolean;
             /** @description It lost its role in a protected cluster, without loss: what only it has was never acknowledged. */
             wasProtected?: boolean;
+            mayHaveCommitted?: boolean;
             /** @description An operator promoted a standby site in place of its own, and accepted the loss of what only it has. */
             lostItsSite?: boolean;
             /** @description The primary of its lost site, once that has returned with nothing of its own; otherwise null. */
