@@ -756,6 +756,7 @@ export interface components {
             isStranded?: boolean;
             /** @description It lost its role in a protected cluster, without loss: what only it has was never acknowledged. */
             wasProtected?: boolean;
+            /** @description It kept a replica, or commits were found on it that did not wait. It may then have acknowledged ones after all. */
             mayHaveCommitted?: boolean;
             /** @description An operator promoted a standby site in place of its own, and accepted the loss of what only it has. */
             lostItsSite?: boolean;
