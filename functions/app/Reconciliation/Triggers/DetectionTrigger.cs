@@ -99,6 +99,9 @@ public sealed class DetectionTrigger(
                 topology.Members[finding.Instance],
                 topology
             ),
+            // This manager learns of an agent that has registered with another one a few seconds later.
+            AnalysisCode.DeadStandby => cluster.Instances.GetValueOrDefault(finding.Instance)
+                is { Failures: 1, Member.IsKnownDown: false },
             _ => false,
         };
 
