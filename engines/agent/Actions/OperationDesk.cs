@@ -295,7 +295,7 @@ internal sealed class OperationDesk
         {
             if (_state.FenceReason != reason)
             {
-                Save(_state with { FenceReason = reason }, isUrgent: reason is not null);
+                Save(_state with { FenceReason = reason }, isUrgent: true);
             }
         }
     }
@@ -418,11 +418,12 @@ internal sealed class OperationDesk
         }
     }
 
-    // These end an outage, bring a member back or free space. After a restart, the agent has forgotten their epoch, but
-    // also the lock that the requests of a recovery need.
+    // These end an outage, bring a member back or free space. If even the reserve fails, a restarted agent has forgotten
+    // their epoch, but also the lock that the requests of a recovery need.
     private static bool IsUrgent(Protocol.Action action) =>
         action
             is Protocol.Action.Fence
+                or Protocol.Action.Unfence
                 or Protocol.Action.Resume
                 or Protocol.Action.Failover
                 or Protocol.Action.SetConnectionMode

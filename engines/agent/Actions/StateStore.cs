@@ -5,6 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using Google.Protobuf;
 using Ham4Db.Agent.Drills;
 using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.PostgreSql;
 
 namespace Ham4Db.Agent.Actions;
 
@@ -19,6 +20,8 @@ internal class StateStore
     private readonly string _term;
     private readonly string _drill;
     private readonly string _test;
+    private readonly string[] _reserved;
+    private readonly DiskReserve _reserve;
     private readonly Lock _testing = new();
 
     public StateStore(string folder)
@@ -30,6 +33,8 @@ internal class StateStore
         _term = Path.Combine(folder, "term.json");
         _drill = Path.Combine(folder, "drill.json");
         _test = Path.Combine(folder, ".write-test");
+        _reserved = [_state, _lease, _term, _drill];
+        _reserve = new(folder, _reserved.Length);
         if (!Directory.Exists(folder))
         {
             Directory.CreateDirectory(folder, Own);
@@ -54,7 +59,7 @@ internal class StateStore
 
     public void SaveState(StoredState state) => Write(_state, state, StoredJson.Default.StoredState);
 
-    /// <summary>Whether a small file can be written.</summary>
+    /// <summary>Whether a small file can be written, and the reserve for a full disk is complete.</summary>
     public bool TryWrite()
     {
         try
@@ -63,6 +68,7 @@ internal class StateStore
             {
                 Replace(_test, new byte[TestBytes]);
                 File.Delete(_test);
+                _reserve.Refill();
                 return true;
             }
         }
@@ -115,14 +121,18 @@ internal class StateStore
     /// <summary>Replaces a file durably. The simulator overrides it to fill the disk.</summary>
     protected virtual void Replace(string path, byte[] content)
     {
-        var work = path + ".work";
-        using (var file = new FileStream(work, FileMode.Create, FileAccess.Write))
+        try
         {
-            file.Write(content);
-            file.Flush(flushToDisk: true);
+            DurableFile.Write(path, content);
         }
-
-        File.Move(work, path, overwrite: true);
+        catch (IOException) when (_reserved.Contains(path))
+        {
+            var isReplaced = _reserve.TryReplace(path, content);
+            if (!isReplaced)
+            {
+                throw;
+            }
+        }
     }
 
     // An id is chosen by a caller: it names no path.

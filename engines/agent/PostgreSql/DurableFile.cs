@@ -37,14 +37,17 @@ internal static partial class DurableFile
 
         File.Move(work, path, overwrite: true);
 
+        SyncDirectory(Path.GetDirectoryName(path)!);
+    }
+
+    /// <summary>Makes the names in a directory survive a power failure.</summary>
+    public static void SyncDirectory(string folder)
+    {
         // .NET cannot open a directory.
-        using var directory = new SafeFileHandle(
-            Open(Path.GetDirectoryName(path)!, ReadOnlyCloseOnExec),
-            ownsHandle: true
-        );
+        using var directory = new SafeFileHandle(Open(folder, ReadOnlyCloseOnExec), ownsHandle: true);
         if (directory.IsInvalid)
         {
-            throw new IOException($"The directory of {path} cannot be opened.");
+            throw new IOException($"The directory {folder} cannot be opened.");
         }
         RandomAccess.FlushToDisk(directory);
     }

@@ -61,6 +61,18 @@ public sealed class FullDiskTests : IDisposable
     }
 
     [Fact]
+    public void A_fence_is_removed_without_the_disk()
+    {
+        _desk.SetFence("replaced");
+        _store.IsFull = true;
+
+        Assert.Equal((null, null), _desk.Begin(new() { OperationId = "undo", Action = Protocol.Action.Unfence }));
+        _desk.SetFence(null);
+
+        Assert.Null(_desk.State.FenceReason);
+    }
+
+    [Fact]
     public void An_agent_with_an_interrupted_operation_starts_on_a_full_disk()
     {
         _desk.Begin(Stop("first"));

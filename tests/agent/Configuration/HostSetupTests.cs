@@ -4,6 +4,7 @@ using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.MySql;
 using Ham4Db.Agent.PostgreSql;
+using Ham4Db.Agent.Tests.Support;
 
 namespace Ham4Db.Agent.Tests.Configuration;
 
@@ -59,22 +60,9 @@ public sealed class HostSetupTests : IDisposable
         var work = Directory.CreateDirectory($"{_folder}/work").FullName;
         Assert.True(DurableFile.ShareMount(work, _folder));
 
-        await RunAsync("mount", "--bind", work, work);
-        try
-        {
-            Assert.False(DurableFile.ShareMount(work, _folder));
-        }
-        finally
-        {
-            await RunAsync("umount", work);
-        }
+        await using var mount = await Mount.CreateAsync(work, "--bind", work);
 
-        static async Task RunAsync(string program, params string[] arguments)
-        {
-            using var process = Process.Start(program, arguments);
-            await process.WaitForExitAsync(CancellationToken.None);
-            Assert.Equal(0, process.ExitCode);
-        }
+        Assert.False(DurableFile.ShareMount(work, _folder));
     }
 
     [Theory]
