@@ -235,8 +235,10 @@ public sealed class RoutingTests
                 $"ham4db-test-{index} = host={server.Host} port={server.Port} dbname={(index == 1 ? "missing" : "postgres")} "
                 + $"user={PostgreSqlAccounts.ManagerUser} password={PostgreSqlAccounts.ManagerPassword}\n"
         );
+        await UntilCheckSaysAsync(cluster, "Add a test database");
         await ReconfigureAsync(cluster, "common.ini", "[pgbouncer]", $"[databases]\n{string.Concat(tests)}[pgbouncer]");
         await cluster.UntilRoutedAsync(cluster.Router.Port, cluster.Servers[0]);
+        Assert.DoesNotContain("cannot test", await CheckAsync(cluster), StringComparison.Ordinal);
 
         Assert.Contains(
             "cannot connect",
@@ -322,6 +324,18 @@ public sealed class RoutingTests
     }
 
     [Fact]
+    public async Task Check_names_an_HAProxy_that_cannot_test_its_connections()
+    {
+        await using var cluster = Create("haproxy");
+        await cluster.StartAsync("mariadb");
+        Assert.DoesNotContain("cannot test", await CheckAsync(cluster), StringComparison.Ordinal);
+
+        await ReconfigureAsync(cluster, "wait.lua", "core.register_cli", "assert");
+
+        await UntilCheckSaysAsync(cluster, "Load the current wait.lua");
+    }
+
+    [Fact]
     public async Task A_switchover_that_no_router_follows_says_so()
     {
         await using var cluster = Create("haproxy");
@@ -351,6 +365,13 @@ public sealed class RoutingTests
         await File.WriteAllTextAsync(path, text.Replace(before, after, StringComparison.Ordinal), Cancellation);
         await cluster.Router.RestartAsync(Cancellation);
     }
+
+    private static Task<string> CheckAsync(RoutedCluster cluster) => cluster.GetAsync($"{cluster.ClusterPath}/check");
+
+    private static Task UntilCheckSaysAsync(RoutedCluster cluster, string text) =>
+        cluster.UntilAsync($"the check says '{text}'", async () =>
+            (await CheckAsync(cluster)).Contains(text, StringComparison.Ordinal)
+        );
 
     private static async Task AssertRefusedAsync(RoutedCluster cluster, string reason)
     {

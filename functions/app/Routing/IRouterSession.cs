@@ -21,6 +21,9 @@ internal interface IRouterSession : IAsyncDisposable
     /// <summary>Whether the router can open a connection to a server now; null if it cannot test that.</summary>
     Task<bool?> ConnectsToAsync(InstanceKey server, CancellationToken cancellationToken);
 
+    /// <summary>How to let <see cref="ConnectsToAsync"/> test a server; null if it can. Connects to no server.</summary>
+    Task<string?> FindTestGapAsync(InstanceKey server, CancellationToken cancellationToken);
+
     /// <summary>Examines the router's own configuration.</summary>
     Task<RouterSetup> InspectAsync(CancellationToken cancellationToken);
 

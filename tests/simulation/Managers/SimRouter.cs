@@ -55,6 +55,9 @@ internal sealed class SimRouterList(Ham4DbOptions options, World world, SimRoute
 
         public bool Lacks(InstanceKey server) => router.Unlisted.Contains(world.Find(server.Host)!);
 
+        public Task<string?> FindTestGapAsync(InstanceKey server, CancellationToken cancellationToken) =>
+            Task.FromResult<string?>(null);
+
         public async Task<bool?> ConnectsToAsync(InstanceKey server, CancellationToken cancellationToken)
         {
             var member = world.Find(server.Host)!;

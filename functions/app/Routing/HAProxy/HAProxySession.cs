@@ -90,6 +90,14 @@ internal sealed class HAProxySession(
         };
     }
 
+    public async Task<string?> FindTestGapAsync(InstanceKey server, CancellationToken cancellationToken)
+    {
+        var help = await HAProxySocket.SendAsync(admin, ["help"], cancellationToken);
+        return help.Any(text => text.Contains("ham4db connect", StringComparison.Ordinal))
+            ? null
+            : "Load the current wait.lua.";
+    }
+
     public Task<RouterSetup> InspectAsync(CancellationToken cancellationToken)
     {
         var added = writers.Where(server =>

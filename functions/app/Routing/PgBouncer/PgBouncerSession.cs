@@ -96,6 +96,11 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
         return true;
     }
 
+    public Task<string?> FindTestGapAsync(InstanceKey server, CancellationToken cancellationToken) =>
+        Task.FromResult(
+            _testDatabases.Exists(database => IsAt(database, server)) ? null : "Add a test database for each member."
+        );
+
     public async Task<RouterSetup> InspectAsync(CancellationToken cancellationToken)
     {
         // The setting cannot change while the process runs, so it is read once for each connection.

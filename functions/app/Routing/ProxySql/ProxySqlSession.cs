@@ -81,6 +81,9 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, int listedNodes, MySq
         return found is null ? null : found["reached"] == "1";
     }
 
+    public async Task<string?> FindTestGapAsync(InstanceKey server, CancellationToken cancellationToken) =>
+        await ConnectsToAsync(server, cancellationToken) is null ? "Enable its monitor for each member." : null;
+
     public Task<RouterSetup> InspectAsync(CancellationToken cancellationToken) =>
         ProxySqlSetup.InspectAsync(admin, listedNodes, query => CountAsync(query, cancellationToken));
 

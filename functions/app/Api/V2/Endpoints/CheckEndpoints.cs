@@ -30,6 +30,7 @@ internal sealed class CheckEndpoints(
     AgentChecks agents,
     OwnParts parts,
     SetupInspection inspection,
+    RouterReach reach,
     ReplicationCredentialSource credentials,
     AllowList allowed,
     Ham4DbOptions options
@@ -78,6 +79,7 @@ internal sealed class CheckEndpoints(
         lines.AddRange(parts.Check(topology));
         lines.AddRange(await RouterFindings.ReadAsync(store, options, record.ClusterId, cancellationToken));
         lines.AddRange(await RouterFindings.ReadWarningsAsync(store, options, record.ClusterId, cancellationToken));
+        lines.AddRange(await reach.CheckAsync(topology, cancellationToken));
         if (!string.Equals(login, "false", StringComparison.OrdinalIgnoreCase))
         {
             lines.AddRange(await CheckLoginsAsync(topology, cancellationToken));
