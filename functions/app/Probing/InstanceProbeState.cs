@@ -14,11 +14,13 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     private static readonly TimeSpan LookAgainEvery = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan PauseOfOurs = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan WatchOpening = TimeSpan.FromMilliseconds(200);
     private const int MostPauses = 3;
     private const int MostPostponed = 10;
 
     private DateTimeOffset _lookedCloser;
     private DateTimeOffset _lookedAgain;
+    private DateTimeOffset? _firstContact;
     private int _pauses;
     private int _postponed;
 
@@ -45,6 +47,9 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
 
     /// <summary>This process has discovered it or probed it successfully.</summary>
     public bool WasProbed { get; set; }
+
+    /// <summary>This process has been in contact for long enough to open the connection that shows a shutdown.</summary>
+    public bool IsWatched { get; private set; }
 
     /// <summary>Whether its receiver makes progress.</summary>
     public ReceiverStall Stall { get; } = new();
@@ -121,6 +126,7 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
             TroubleSince = null;
             ConfirmedAt = now;
             WasProbed = true;
+            NoteContact(now);
             Restart = new UnprobedRestart(Key.Engine);
         }
         NextProbe = succeeded
@@ -174,7 +180,11 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     }
 
     /// <summary>Counts an answered ping.</summary>
-    public void Answered(DateTimeOffset now) => (MissedAnswers, AnsweredAt, NextHangCheck) = (0, now, null);
+    public void Answered(DateTimeOffset now)
+    {
+        (MissedAnswers, AnsweredAt, NextHangCheck) = (0, now, null);
+        NoteContact(now);
+    }
 
     /// <summary>Begins, continues or ends the outage by the answer to a ping.</summary>
     /// <param name="answer">The answer.</param>
@@ -192,5 +202,11 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
 
         Outage ??= new OutageState(asked);
         Outage.Note(failure, asked);
+    }
+
+    private void NoteContact(DateTimeOffset now)
+    {
+        _firstContact ??= now;
+        IsWatched = now - _firstContact >= WatchOpening;
     }
 }

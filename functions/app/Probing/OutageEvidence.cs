@@ -98,7 +98,10 @@ public sealed class OutageEvidence(
             // Only the manager that had the cluster knows whether this is a restart. Without the store, all take it.
             BeganUnseen =
                 beganUnseen
-                || (!wasSeen && (cluster.State.Term is { IsProtected: true } || store.DetachedSince is not null)),
+                || (
+                    !instance.IsWatched
+                    && (cluster.State.Term is { IsProtected: true } || store.DetachedSince is not null)
+                ),
             RanUnseen =
                 !IsCoveredByTerm(instance)
                 && (
