@@ -251,6 +251,10 @@ internal sealed class InstanceLook(
         {
             neighbours = new Neighbours(key, memory.Members);
         }
+        if (AgentStatus.Streams(instance) || AgentStatus.IsPrimary(instance))
+        {
+            memory.RestartedFor = null;
+        }
         if (AgentStatus.Streams(instance) && neighbours.SourceOf(instance.Receiver?.Channel) is { } source)
         {
             memory.Source = source;

@@ -22,7 +22,7 @@ internal sealed class InstanceMemory
     /// <summary>Which kind of standby it was when it was last seen as one; unknown before.</summary>
     public Role StandbyRole { get; set; }
 
-    /// <summary>The new source for which it was last restarted after a refusal; null for none.</summary>
+    /// <summary>The new source for which it was restarted after a refusal; null once it has streamed.</summary>
     public InstanceKey? RestartedFor { get; set; }
 
     /// <summary>The directory in which it last answered; empty before. While it is down, its agent only repeats a setting.</summary>

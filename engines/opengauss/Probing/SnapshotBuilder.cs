@@ -124,7 +124,13 @@ internal sealed class SnapshotBuilder(
             return null;
         }
         var isConnected = instance.Receiver is not null;
-        var source = _neighbours.SourceOf(instance.Receiver?.Channel) ?? memory.Source ?? _neighbours.GuessPrimary();
+
+        // A restart clears a refusal, so a new one is from the source for which the standby was restarted.
+        var refusing = AgentStatus.IsRefused(instance) ? memory.RestartedFor : null;
+        var source = _neighbours.SourceOf(instance.Receiver?.Channel)
+            ?? refusing
+            ?? memory.Source
+            ?? _neighbours.GuessPrimary();
         return new ReplicationStatus
         {
             // A disconnected standby with an unknown source is shown as detached, so that it is never treated as a primary.
