@@ -47,7 +47,10 @@ internal sealed record CommandRun(
             {
                 return await Api.GetAsync(path, cancellationToken);
             }
-            catch (CliException) when (interruption.Elapsed < LongestInterruption)
+            catch (CliException failure)
+                when (failure.ExitCode is not (ExitCodes.Unauthorized or ExitCodes.Usage)
+                    && interruption.Elapsed < LongestInterruption
+                )
             {
                 // The last failure is reported.
             }

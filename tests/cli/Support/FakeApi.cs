@@ -11,7 +11,7 @@ namespace Ham4Db.Cli.Tests.Support;
 public sealed class FakeApi : IAsyncDisposable
 {
     private readonly WebApplication _app;
-    private readonly Dictionary<string, (int Status, string Body)> _answers = [];
+    private readonly ConcurrentDictionary<string, (int Status, string Body)> _answers = [];
 
     private FakeApi()
     {
