@@ -174,6 +174,12 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             return;
         }
 
+        // A half-built server cannot start, and the failover of a source that has died needs this one.
+        if (facts is null)
+        {
+            await source.EnsureReadyAsync(cancellationToken);
+        }
+
         if (!needsBackup && _journal.HasUnsavedData)
         {
             progress.Warn(

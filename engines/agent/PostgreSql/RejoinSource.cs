@@ -28,6 +28,12 @@ internal sealed class RejoinSource(
             .. Verification(standbyConnection, options.DataFolder),
         ]);
 
+    private string Address =>
+        ConnInfo.Build([
+            ("host", request.SourceHost),
+            ("port", request.SourcePort.ToString(CultureInfo.InvariantCulture)),
+        ]);
+
     /// <returns>Null if the source does not answer this account; a base backup may still work.</returns>
     public async Task<SourceFacts?> ReadAsync(Action<string> warn, CancellationToken cancellationToken)
     {
@@ -39,6 +45,25 @@ internal sealed class RejoinSource(
         }
 
         return JsonSerializer.Deserialize(result.Output, PostgreSqlFactsContext.Default.SourceFacts);
+    }
+
+    /// <summary>Throws if the source is down or starting. This needs no account.</summary>
+    public async Task EnsureReadyAsync(CancellationToken cancellationToken)
+    {
+        const int Rejecting = 1;
+        const int NoResponse = 2;
+        var result = await programs.TryAsync(
+            "pg_isready",
+            ["-t", "5", "-d", Address],
+            options.ActionTimeout,
+            cancellationToken
+        );
+        if (result.ExitCode is Rejecting or NoResponse)
+        {
+            throw new ActionFailedException(
+                $"The source accepts no connections, so the data was not changed: {result.Tail}"
+            );
+        }
     }
 
     /// <summary>Creates a physical slot unless it exists. A slot that has lost its WAL is replaced.</summary>

@@ -157,6 +157,26 @@ public sealed class PostgreSqlAgentTests
     }
 
     [Fact]
+    public async Task A_build_from_a_dead_source_leaves_a_server_that_can_start()
+    {
+        await using var topology = await PostgreSqlTopology.StartAsync(new() { Layout = new([-1, 0]) }, Token);
+        await using var agent = await RunningAgent.StartAsync(NodeAgents.OptionsFor(topology, topology.Nodes[1]));
+        await topology.Primary.StopAsync(Token);
+
+        var build = await agent.ActAsync(
+            new()
+            {
+                Action = Action.Build,
+                SourceHost = topology.Primary.Host,
+                SourcePort = topology.Primary.Port,
+            }
+        );
+
+        Assert.Contains("the data was not changed", build.Message, StringComparison.Ordinal);
+        Succeeded(await agent.ActAsync(new() { Action = Action.Start, Role = Role.Standby }));
+    }
+
+    [Fact]
     public async Task What_cannot_be_rewound_is_built_whole()
     {
         await using var topology = await PostgreSqlTopology.StartAsync(new() { Layout = new([-1, 0]) }, Token);

@@ -262,6 +262,11 @@ internal sealed class PostgreSqlDatabase(PostgreSqlServer server, AgentOptions o
             && source.FindStreamStart(_server) is not null;
         if (!followsAsItIs)
         {
+            if (source is not { IsResponsive: true })
+            {
+                throw new ActionFailedException("The source accepts no connections, so the data was not changed.");
+            }
+
             progress.FolderIsHalfBuilt();
             var copy = await CopyAsync(source, cancellationToken);
             await StopHardAsync(cancellationToken);
