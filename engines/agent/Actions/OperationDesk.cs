@@ -99,6 +99,9 @@ internal sealed class OperationDesk
     /// <summary>How many operations have ended since the agent started.</summary>
     public int Ended { get; private set; }
 
+    /// <summary>How many operations have begun that may change which source a standby connects to.</summary>
+    public int Redirections { get; private set; }
+
     private long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Forgets the oldest operations. A manager retries a start indefinitely, so failed starts go first.</summary>
@@ -201,6 +204,7 @@ internal sealed class OperationDesk
             Save(operation, digest, workerPid: 0);
             _running = operation;
             _runningRequest = digest;
+            Redirections += KeepsSource(request) ? 0 : 1;
             return (null, null);
         }
     }
@@ -430,6 +434,11 @@ internal sealed class OperationDesk
                 or Protocol.Action.SetWritable
                 or Protocol.Action.Start
                 or Protocol.Action.Discard;
+
+    private static bool KeepsSource(ActRequest request) =>
+        request
+            is { Action: Protocol.Action.Start }
+                or { Action: Protocol.Action.SetConnectionMode, ConnectionMode: ConnectionMode.ConnectionPolling };
 
     private static bool TryWrite(System.Action write, bool isUrgent)
     {

@@ -24,7 +24,7 @@ internal sealed class SourceReport(
     private long _queriedAt;
     private long _askedAt = time.GetTimestamp();
     private string _problem = "";
-    private (FollowedSource Source, int Ended)? _connected;
+    private (FollowedSource Source, int Redirections)? _connected;
 
     /// <summary>The time since the last question, or since this agent started, because its predecessor may have answered.</summary>
     public TimeSpan Silence => time.GetElapsedTime(Interlocked.Read(ref _askedAt));
@@ -55,9 +55,9 @@ internal sealed class SourceReport(
         }
     }
 
-    // A standby cannot connect to a suspended primary. It still follows it, unless a manager has acted on it since.
+    // A standby cannot connect to a suspended primary. It still follows it, unless a manager has redirected it since.
     private FollowedSource Presume() =>
-        _connected is var (source, ended) && desk.RunningId.Length == 0 && ended == desk.Ended
+        _connected is var (source, redirections) && redirections == desk.Redirections
             ? source with
             {
                 IsConnected = false,
@@ -68,11 +68,12 @@ internal sealed class SourceReport(
     {
         try
         {
-            var ended = desk.Ended;
+            var redirections = desk.Redirections;
+            var isIdle = desk.RunningId.Length == 0;
             var source = await database.ReadSourceAsync(CancellationToken.None);
             if (source.IsConnected)
             {
-                _connected = (source, ended);
+                _connected = isIdle ? (source, redirections) : null;
             }
 
             var followed = source == FollowedSource.Searching ? Presume() : source;
