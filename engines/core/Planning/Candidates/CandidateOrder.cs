@@ -26,6 +26,7 @@ static class CandidateOrder
 
     static readonly IReadOnlyList<CandidateCriterion> Preferences =
     [
+        new(c => IsBehindOwnReplica(c) ? 1 : 0, (_, _) => "this one has lost transactions that its own replicas have"),
         new(c => c.IsOtherCoPrimary ? 0 : 1, (_, _) => "it is the other co-primary"),
         new(
             c => c.Member.Snapshot is { Condition: not null, SemiSync.ReplicaEnabled: false } ? 1 : 0,
@@ -136,6 +137,21 @@ static class CandidateOrder
 
     static CandidateCriterion? Deciding(CandidateAssessment a, CandidateAssessment b, DataLossPolicy policy) =>
         (policy == DataLossPolicy.None ? CarelessOrder : CarefulOrder).FirstOrDefault(c => c.Rank(a) != c.Rank(b));
+
+    // A connected replica can seem to be ahead only because it was probed later.
+    static bool IsBehindOwnReplica(CandidateAssessment candidate) =>
+        candidate.Transactions.Held is { } held
+        && candidate
+            .Context.Topology.ReplicasOf(candidate.Key)
+            .Where(replica =>
+                replica is { IsLastCheckValid: true, IsDemoted: false, Snapshot.Replication.IsConnected: false }
+                && candidate.Context.IsInTree(replica)
+            )
+            .Any(replica =>
+                candidate.Context.TransactionsOf(replica).Sound is { } sound
+                && sound.Kind == held.Kind
+                && !held.Contains(sound)
+            );
 
     static long VersionRank(CandidateAssessment candidate)
     {

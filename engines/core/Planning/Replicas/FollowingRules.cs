@@ -31,6 +31,10 @@ static class FollowingRules
         {
             return reason;
         }
+        if (replica is { IsDiverged: true, Snapshot.Replication.IsRunning: false })
+        {
+            return "it has diverged";
+        }
         if (replica.Snapshot.Replication is { IsTimelineFixed: true })
         {
             return "its recovery_target_timeline is not latest";
