@@ -110,6 +110,9 @@ internal sealed class OpenGaussSetBack(
             );
         }
         var warnings = await base.FollowAsync(key, source, order, limit, cancellationToken);
+
+        // If that primary fails before it streams, a failover has to compare this copy like any other standby.
+        look.Memory(key).Source ??= source;
         if (
             !await look.UntilAsync(
                 key,

@@ -14,6 +14,7 @@ namespace Ham4Db.Engines.PostgreSql.SetBack;
 public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory directory)
     : AgentSetBack(Engine.Postgresql, client, directory)
 {
+    private static readonly TimeSpan FirstReadTime = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan ReadTime = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HoldTime = TimeSpan.FromSeconds(5);
@@ -65,7 +66,7 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
                 ReachesFork = true,
             };
         }
-        var part = await Client.ReadLogAsync(AgentOf(old.Key), own.Timeline, fork, ReadTime, cancellationToken);
+        var part = await ReadLogAsync(old.Key, own.Timeline, fork, cancellationToken);
         var place = $"beyond {WalSet.Position(fork)} of timeline {own.Timeline}";
         // Less than it told when it ran: files are missing.
         if (!part.Whole || part.End < own.End)
@@ -197,8 +198,26 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
             return null;
         }
 
-        var part = await Client.ReadLogAsync(AgentOf(key), timeline, fork, ReadTime, cancellationToken);
+        var part = await ReadLogAsync(key, timeline, fork, cancellationToken);
         return part is { Whole: true, Commits: > 0 } ? (long)part.Commits : null;
+    }
+
+    // Most logs are short, and a lost request must not hold up the rejoin for as long as a large log may take.
+    private async Task<LogPart> ReadLogAsync(
+        InstanceKey key,
+        uint timeline,
+        ulong from,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await Client.ReadLogAsync(AgentOf(key), timeline, from, FirstReadTime, cancellationToken);
+        }
+        catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Timeout)
+        {
+            return await Client.ReadLogAsync(AgentOf(key), timeline, from, ReadTime, cancellationToken);
+        }
     }
 
     private static string Clean(string text)
@@ -220,7 +239,7 @@ public sealed class PostgreSqlSetBack(AgentClient client, IAgentDirectory direct
         var from = fork - 1 - Math.Min((fork - 1) % SmallestSegment, LongestTail);
         try
         {
-            var tail = await Client.ReadLogAsync(AgentOf(key), timeline, from, ReadTime, cancellationToken);
+            var tail = await ReadLogAsync(key, timeline, from, cancellationToken);
             return tail is { Whole: true, Records: > 0 } && tail.End == fork;
         }
         catch (InstanceOperationException)

@@ -227,9 +227,20 @@ public sealed class SwitchoverUndo(
         async Task ChangeAsync()
         {
             await EpochSession.EnsureInChargeAsync(store, ticket, CancellationToken.None);
+            await EnsureSpaceAsync(ticket, key);
             await using var old = await ResumeAsync(input);
             var commits = await old.ReadReopeningAsync(CancellationToken.None);
             await GrantAsync(input, old, new WriteGrant(commits, claim.EnsureAsync) { MayStepDown = mayStepDown });
+        }
+    }
+
+    // Each statement would run into its timeout, and the failover has to wait for this undo.
+    private async Task EnsureSpaceAsync(EpochTicket ticket, InstanceKey key)
+    {
+        var members = await store.Members.ListAsync(ticket.ClusterId, CancellationToken.None);
+        if (members.Any(member => member.Key == key && member is { HasFullDisk: true, IsLastCheckPartial: true }))
+        {
+            throw new InstanceOperationException($"The disk of {key} is full.");
         }
     }
 
