@@ -194,7 +194,10 @@ public sealed class TopologyReader(
                     && (member.RestartedReadOnly || LostWritesAtRestart(member, snapshot)),
                 RestartedWithoutSource =
                     snapshot is { IsReadOnly: true, Replication: null }
-                    && (member.RestartedWithoutSource || (member.Snapshot.IsReplica && HasRestarted(member, snapshot))),
+                    && (
+                        member.RestartedWithoutSource
+                        || (member.Snapshot.IsReplica && (member.IsUnseen || HasRestarted(member, snapshot)))
+                    ),
                 HadNoSourceAtRestart = HasRestarted(member, snapshot)
                     ? !member.Snapshot.IsReplica && !snapshot.IsReplica
                     : member.HadNoSourceAtRestart,

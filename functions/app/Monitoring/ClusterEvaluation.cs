@@ -125,6 +125,13 @@ public sealed class ClusterEvaluation(
             {
                 Log.NotAnswered(logger, $"{finding.Code}", finding.Instance, reason);
             }
+
+            // A protected term from the agents lets the next round work in memory.
+            if (store.IsInMemory && cluster.State.Term is null && terms.IsReadDue())
+            {
+                await terms.TryAdoptAsync(client, cancellationToken);
+            }
+
             return;
         }
 

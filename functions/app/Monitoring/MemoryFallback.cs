@@ -42,8 +42,11 @@ public sealed class MemoryFallback(
                 cancellationToken: cancellationToken
             );
 
+        // A new store has to take a term from the agents before it can know that a cluster is protected.
+        var mayBeProtected = states[true].Any() || states[false].Any(state => state.Term is null);
+
         // The steps of an unprotected cluster's recovery are the only record of what it has changed.
-        if (states[true].Any() && states[false].All(state => state.ActiveRecovery is null) && host.TryAllowMemory())
+        if (mayBeProtected && states[false].All(state => state.ActiveRecovery is null) && host.TryAllowMemory())
         {
             await local.BufferAsync();
             Log.WorkingInMemory(logger);
