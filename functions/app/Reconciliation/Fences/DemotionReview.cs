@@ -166,7 +166,11 @@ public sealed class DemotionReview(
     {
         if (
             state is not { Term: { IsProtected: true } term, AreRecoveriesDisabled: false }
-            || topology.Members.GetValueOrDefault(term.Key) is not { IsLastCheckValid: false, IsDemoted: false }
+            || topology.Members.GetValueOrDefault(term.Key)
+                is not (
+                    { IsDemoted: false }
+                    and ({ IsLastCheckValid: false } or { LostAtRestart.Length: > 0, Snapshot.IsReadOnly: true })
+                )
             || ObserveOnly.Applies(options, topology)
         )
         {
