@@ -1,3 +1,4 @@
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
@@ -166,11 +167,8 @@ public sealed class DemotionReview(
     {
         if (
             state is not { Term: { IsProtected: true } term, AreRecoveriesDisabled: false }
-            || topology.Members.GetValueOrDefault(term.Key)
-                is not (
-                    { IsDemoted: false }
-                    and ({ IsLastCheckValid: false } or { LostAtRestart.Length: > 0, Snapshot.IsReadOnly: true })
-                )
+            || topology.Members.GetValueOrDefault(term.Key) is not { IsDemoted: false } primary
+            || (primary.IsLastCheckValid && !IsFencedAsStale(topology, primary))
             || ObserveOnly.Applies(options, topology)
         )
         {
@@ -195,6 +193,9 @@ public sealed class DemotionReview(
             }
         }
     }
+
+    private static bool IsFencedAsStale(ClusterTopology topology, ClusterMember primary) =>
+        primary.Snapshot.IsReadOnly && OlderState.HasLostTransactions(topology, primary);
 
     private async Task<bool> HasOtherWriterAsync(InstanceKey demoted, CancellationToken cancellationToken)
     {

@@ -296,11 +296,12 @@ public sealed class RejoinByRebuild(
         }
 
         var topology = await reader.ProbeAsync(ticket.ClusterId, ProbeTimeouts.Patient, dead: key, cancellationToken);
-        if (
-            topology
-                .ReplicasOf(successor.Key)
-                .Any(standby => standby is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: false })
-        )
+
+        // An openGauss standby that the successor has refused from the start still names this server as its source.
+        var standbys = topology
+            .ReplicasOf(successor.Key)
+            .Concat(topology.ReplicasOf(key).Where(standby => standby.Snapshot.Condition is { IsRefused: true }));
+        if (standbys.Any(standby => standby is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: false }))
         {
             throw new InstanceOperationException(
                 $"{successor.Key} has just restarted, and a standby has not reconnected yet."

@@ -83,7 +83,14 @@ public sealed class RejoinReplica(
         var isAhead = !ErrantTransactions
             .OfAbsentReplica(replica.Snapshot, primary.Snapshot, former.PromotedAt)
             .IsEmpty;
-        return isAhead ? former.Key : null;
+
+        // A successor that has lost what it was promoted with makes the last copy of those commits look diverged.
+        var isSuccessorStale =
+            former.Successor == primary.Key
+            && GtidSet.TryParse(primary.Snapshot.GtidKind, former.PromotedAt, out var promotedWith)
+            && GtidSet.TryParse(primary.Snapshot.GtidKind, primary.Snapshot.ExecutedGtidSet, out var held)
+            && !held.Contains(promotedWith);
+        return isAhead && !isSuccessorStale ? former.Key : null;
     }
 
     /// <returns>Why it does not follow the primary; null if it does.</returns>
