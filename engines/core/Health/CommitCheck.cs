@@ -68,7 +68,12 @@ public static class CommitCheck
 
         if (LacksAcknowledgers(primary))
         {
-            return $"{Shortfall(primary, CountAcknowledging(primary))} To release the commits, run 'ham4db desired {clusterId} --acknowledgers 0'.";
+            var shortfall = Shortfall(primary, CountAcknowledging(primary));
+
+            // That command does not change the settings of openGauss.
+            return primary.Key.Engine == DatabaseEngine.OpenGauss
+                ? shortfall
+                : $"{shortfall} To release the commits, run 'ham4db desired {clusterId} --acknowledgers 0'.";
         }
 
         if (required > 0 && !settings.SourceActive)

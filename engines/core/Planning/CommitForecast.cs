@@ -57,8 +57,13 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
         }
 
         var command = $"ham4db desired {context.Topology.ClusterId} --when-too-few degrade";
-        var blocked = $"Commits are blocked until a replica joins. To release them instead, run '{command}'.";
-        return new(needed, available, CommitOutcome.Blocked, $"{shortfall} {blocked}");
+        var remedy = key.Engine == DatabaseEngine.OpenGauss ? "" : $" To release them instead, run '{command}'.";
+        return new(
+            needed,
+            available,
+            CommitOutcome.Blocked,
+            $"{shortfall} Commits are blocked until a replica joins.{remedy}"
+        );
     }
 
     /// <summary>Why a server's commits cannot be made to wait for replicas, as a sentence; null if they can.</summary>

@@ -70,7 +70,9 @@ public static class ZoneOutlook
                 CheckTopic.Zones,
                 CheckStatus.Warn,
                 $"Losing zone '{name}' {effect}: a commit does not always wait for another zone.",
-                $"ham4db desired {topology.ClusterId} --across-zones on"
+                primary.Key.Engine == DatabaseEngine.OpenGauss
+                    ? ""
+                    : $"ham4db desired {topology.ClusterId} --across-zones on"
             );
         }
 
