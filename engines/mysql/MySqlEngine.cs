@@ -34,6 +34,9 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
     public int DefaultPort => StandardPort;
 
     /// <inheritdoc/>
+    public bool FenceStops => false;
+
+    /// <inheritdoc/>
     public IInstanceControl? Control { get; init; }
 
     /// <inheritdoc/>

@@ -41,6 +41,9 @@ public sealed class PostgreSqlEngine(
     public int DefaultPort => StandardPort;
 
     /// <inheritdoc/>
+    public bool FenceStops => false;
+
+    /// <inheritdoc/>
     public IAccessCheck Access => new PostgreSqlAccessCheck(_opener, options);
 
     /// <inheritdoc/>

@@ -37,7 +37,7 @@ public interface IDatabaseEngine
     /// </summary>
     /// <exception cref="InstanceOperationException">A request may still take effect.</exception>
     /// <exception cref="InstanceUnreachableException">The instance cannot be reached.</exception>
-    Task WithdrawFenceAsync(InstanceKey key, CancellationToken cancellationToken) => Task.CompletedTask;
+    Task WithdrawFenceAsync(InstanceKey key, CancellationToken cancellationToken);
 
     /// <summary>How former primaries are set back where that takes more than a connection; null where pointing them at another source is enough.</summary>
     IStandbyRebuilder? SetBack => null;
@@ -55,7 +55,7 @@ public interface IDatabaseEngine
     ISlotKeeper? Slots => null;
 
     /// <summary>Whether a fence stops the server hard and keeps it from being a primary, rather than makes it read-only. It is down then until it has rejoined as a standby or is made writable again.</summary>
-    bool FenceStops => false;
+    bool FenceStops { get; }
 
     /// <summary>How long the engine waits for a ping, even if the caller allows less.</summary>
     TimeSpan ShortestTimeout => TimeSpan.Zero;

@@ -7,19 +7,17 @@ public partial interface IInstanceSession
     /// Makes the server read-only, and gives running writes a part of <paramref name="budget"/> to finish. It kills no
     /// write whose rollback would outlast the budget. A request that cannot be withdrawn ignores the cancellation.
     /// </summary>
-    Task StopWritesAsync(TimeSpan budget, CancellationToken cancellationToken) =>
-        SetReadOnlyAsync(readOnly: true, CancellationToken.None);
+    Task StopWritesAsync(TimeSpan budget, CancellationToken cancellationToken);
 
     /// <summary>
     /// Keeps a read-only primary from acknowledging the commits of clients that override read-only mode, until it is
     /// made writable. Only PostgreSQL needs and has this.
     /// </summary>
-    Task BlockCommitsAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    Task BlockCommitsAsync(CancellationToken cancellationToken);
 
     /// <summary>Throws if clients can still commit on this read-only server. It takes a part of <paramref name="budget"/> at most.</summary>
     /// <remarks>With <paramref name="isStrict"/>, it prefers certainty to a short write stop.</remarks>
-    Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken) =>
-        Task.CompletedTask;
+    Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken);
 
     /// <summary>
     /// Promotes a replica that has caught up with one request, which the server completes even if this process dies.

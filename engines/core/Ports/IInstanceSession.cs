@@ -5,6 +5,7 @@ namespace Ham4Db.Core.Ports;
 /// <summary>
 /// One connection to one instance on which changes are made. Every operation may be repeated: run twice, it ends in the same state.
 /// All throw <see cref="InstanceOperationException"/> when the server refuses and <see cref="InstanceUnreachableException"/> when it is gone.
+/// A step that safety depends on has no default body, so that no engine can lack it unnoticed.
 /// </summary>
 public partial interface IInstanceSession : IUncheckedSession
 {
@@ -12,10 +13,10 @@ public partial interface IInstanceSession : IUncheckedSession
     new IBinlogSession Binlog => this as IBinlogSession ?? new NoBinlogSession(Key);
 
     /// <summary>Tells which replicas the instance is about to have, before acknowledgements are switched on: where commits wait for replicas by name, those are meant.</summary>
-    void ExpectReplicas(IReadOnlyList<InstanceKey> replicas) { }
+    void ExpectReplicas(IReadOnlyList<InstanceKey> replicas);
 
     /// <summary>Announces that the coming promotion is planned, so that an engine with its own switchover uses it.</summary>
-    void ExpectSwitchover() { }
+    void ExpectSwitchover();
 
     /// <summary>Makes a server that is about to be promoted retain the log that its predecessor needs to rejoin. A refusal is not an error.</summary>
     Task RetainLogForAsync(InstanceKey predecessor, CancellationToken cancellationToken) => Task.CompletedTask;
@@ -24,8 +25,7 @@ public partial interface IInstanceSession : IUncheckedSession
     /// Keeps absent replicas from replicating from this former primary when they return. Only PostgreSQL needs it: a
     /// read-only primary still writes WAL, and a standby that replays it cannot follow the successor.
     /// </summary>
-    Task TurnAwayReplicasAsync(IReadOnlyList<InstanceKey> replicas, CancellationToken cancellationToken) =>
-        Task.CompletedTask;
+    Task TurnAwayReplicasAsync(IReadOnlyList<InstanceKey> replicas, CancellationToken cancellationToken);
 
     /// <summary>
     /// Lets this session delete a relay log that holds unapplied transactions, because an operator asked for it or the
@@ -62,7 +62,7 @@ public partial interface IInstanceSession : IUncheckedSession
     /// Lets the server run its scheduled events as a primary, or keeps them from writing as on a replica. Those that were off as a primary stay off.
     /// Nothing happens on servers that have none.
     /// </summary>
-    Task SetEventsAsync(bool enabled, CancellationToken cancellationToken) => Task.CompletedTask;
+    Task SetEventsAsync(bool enabled, CancellationToken cancellationToken);
 
     /// <summary>Gives <see cref="SetEventsAsync"/> the stored states of events, newest first.</summary>
     void RecallEvents(IReadOnlyList<KnownEvent> events) { }
@@ -74,10 +74,10 @@ public partial interface IInstanceSession : IUncheckedSession
     Task SetSemiSyncWaitCountAsync(int count, CancellationToken cancellationToken);
 
     /// <summary>Sets the semi-synchronous timeout, and the lossless wait point if asked; nothing happens on servers without them.</summary>
-    Task SetSemiSyncSafetyAsync(SemiSyncSafety safety, CancellationToken cancellationToken) => Task.CompletedTask;
+    Task SetSemiSyncSafetyAsync(SemiSyncSafety safety, CancellationToken cancellationToken);
 
     /// <summary>Sets synchronous_standby_names; nothing happens on servers that have no such list.</summary>
-    Task SetStandbyNamesAsync(string names, CancellationToken cancellationToken) => Task.CompletedTask;
+    Task SetStandbyNamesAsync(string names, CancellationToken cancellationToken);
 
     /// <summary>Switches the replica side of semi-synchronous replication; nothing happens where it is not available.</summary>
     Task SetSemiSyncReplicaAsync(bool enabled, CancellationToken cancellationToken);

@@ -25,8 +25,7 @@ public partial interface IUncheckedSession : IAsyncDisposable
     /// <param name="successor">The successor.</param>
     /// <param name="firstOwnXid">The successor has none of its transactions from this ID on.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    Task<bool> HasOwnCommitsAsync(InstanceKey successor, long firstOwnXid, CancellationToken cancellationToken) =>
-        Task.FromResult(false);
+    Task<bool> HasOwnCommitsAsync(InstanceKey successor, long firstOwnXid, CancellationToken cancellationToken);
 
     /// <summary>Waits until the instance has executed <paramref name="gtidSet"/>.</summary>
     /// <returns>False when it has not within <paramref name="timeout"/>.</returns>

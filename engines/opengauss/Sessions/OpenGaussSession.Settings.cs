@@ -122,6 +122,11 @@ internal sealed partial class OpenGaussSession
     public Task<ReplicationCredentials?> ReadReplicationCredentialsAsync(CancellationToken cancellationToken) =>
         Task.FromResult<ReplicationCredentials?>(new ReplicationCredentials("", ""));
 
+    /// <inheritdoc/>
+    /// <remarks>A request to the agent cannot be withdrawn.</remarks>
+    public Task StopWritesAsync(TimeSpan budget, CancellationToken cancellationToken) =>
+        SetReadOnlyAsync(readOnly: true, CancellationToken.None);
+
     private Task SetStandbysAsync(string value, CancellationToken cancellationToken) =>
         ActAsync(new ActRequest { Action = AgentAction.SetSynchronousStandbys, Value = value }, cancellationToken);
 

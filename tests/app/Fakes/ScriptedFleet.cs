@@ -17,6 +17,8 @@ internal sealed class ScriptedFleet : IDatabaseEngine
 
     public int DefaultPort => 3306;
 
+    public bool FenceStops => false;
+
     public IEnumerable<ScriptedServer> Servers => _servers.Values;
 
     /// <summary>Everything that sessions did, in order.</summary>
@@ -114,6 +116,8 @@ internal sealed class ScriptedFleet : IDatabaseEngine
     }
 
     public Task ForgetAsync(InstanceKey key) => Task.CompletedTask;
+
+    public Task WithdrawFenceAsync(InstanceKey key, CancellationToken cancellationToken) => Task.CompletedTask;
 
     private static ProbeFailure Refused(InstanceKey key) =>
         new(ProbeFailureKind.Refused, $"{key} refused the connection.");

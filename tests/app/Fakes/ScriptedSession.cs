@@ -83,6 +83,43 @@ internal sealed partial class ScriptedSession(ScriptedServer server, ScriptedFle
         return ValueTask.CompletedTask;
     }
 
+    public void ExpectReplicas(IReadOnlyList<InstanceKey> replicas) { }
+
+    public void ExpectSwitchover() { }
+
+    public Task TurnAwayReplicasAsync(IReadOnlyList<InstanceKey> replicas, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public Task SetEventsAsync(bool enabled, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task SetSemiSyncSafetyAsync(SemiSyncSafety safety, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public Task SetStandbyNamesAsync(string names, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopWritesAsync(TimeSpan budget, CancellationToken cancellationToken) =>
+        SetReadOnlyAsync(readOnly: true, CancellationToken.None);
+
+    public Task BlockCommitsAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public void ActFor(string uid, long epoch) { }
+
+    public Task ReleaseLockAsync(string name, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task LimitSilenceAsync(TimeSpan silence, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task<bool> EndLockHoldersAsync(IReadOnlyList<string> names, CancellationToken cancellationToken) =>
+        Task.FromResult(false);
+
+    public Task<bool> HasOwnCommitsAsync(
+        InstanceKey successor,
+        long firstOwnXid,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(false);
+
     private Task Do(Action change, [CallerMemberName] string operation = "")
     {
         fleet.Operations.Enqueue((Key, operation));

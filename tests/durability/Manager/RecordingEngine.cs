@@ -10,6 +10,8 @@ internal sealed class RecordingEngine(IDatabaseEngine engine, Breakpoints breakp
 
     public int DefaultPort => engine.DefaultPort;
 
+    public bool FenceStops => engine.FenceStops;
+
     public Task<ProbeOutcome> ProbeAsync(InstanceKey key, TimeSpan timeout, CancellationToken cancellationToken) =>
         engine.ProbeAsync(key, timeout, cancellationToken);
 

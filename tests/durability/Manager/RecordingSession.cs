@@ -122,4 +122,19 @@ internal sealed partial class RecordingSession(IInstanceSession session, Breakpo
         session.ReadReplicationCredentialsAsync(cancellationToken);
 
     public ValueTask DisposeAsync() => session.DisposeAsync();
+
+    public Task TurnAwayReplicasAsync(IReadOnlyList<InstanceKey> replicas, CancellationToken cancellationToken) =>
+        session.TurnAwayReplicasAsync(replicas, cancellationToken);
+
+    public Task SetSemiSyncSafetyAsync(SemiSyncSafety safety, CancellationToken cancellationToken) =>
+        session.SetSemiSyncSafetyAsync(safety, cancellationToken);
+
+    public Task SetStandbyNamesAsync(string names, CancellationToken cancellationToken) =>
+        session.SetStandbyNamesAsync(names, cancellationToken);
+
+    public Task<bool> HasOwnCommitsAsync(
+        InstanceKey successor,
+        long firstOwnXid,
+        CancellationToken cancellationToken
+    ) => session.HasOwnCommitsAsync(successor, firstOwnXid, cancellationToken);
 }

@@ -256,6 +256,31 @@ internal sealed partial class BinlogSession(BinlogEngine engine, BinlogServer se
     public Task<bool> ReleaseCommitAsync(WaitingCommit commit, CancellationToken cancellationToken) =>
         RunAsync(() => Release(commit), cancellationToken);
 
+    public void ExpectReplicas(IReadOnlyList<InstanceKey> replicas) { }
+
+    public void ExpectSwitchover() { }
+
+    public Task TurnAwayReplicasAsync(IReadOnlyList<InstanceKey> replicas, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public Task SetEventsAsync(bool enabled, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task SetStandbyNamesAsync(string names, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopWritesAsync(TimeSpan budget, CancellationToken cancellationToken) =>
+        SetReadOnlyAsync(readOnly: true, CancellationToken.None);
+
+    public Task BlockCommitsAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public Task<bool> HasOwnCommitsAsync(
+        InstanceKey successor,
+        long firstOwnXid,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(false);
+
     private bool Release(WaitingCommit commit)
     {
         if (Server.Waiting is not [var oldest, ..] || oldest.Since.Ticks != commit.QueryId)

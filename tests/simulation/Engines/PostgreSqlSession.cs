@@ -242,6 +242,16 @@ internal sealed class PostgreSqlSession(PostgreSqlEngine engine, PostgreSqlServe
         CancellationToken cancellationToken
     ) => RunAsync(() => Server.Log.Exists(entry => entry.Row != 0 && entry.Number >= firstOwnXid), cancellationToken);
 
+    public void ExpectSwitchover() { }
+
+    public Task TurnAwayReplicasAsync(IReadOnlyList<InstanceKey> replicas, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    public Task SetEventsAsync(bool enabled, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task SetSemiSyncSafetyAsync(SemiSyncSafety safety, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
     private List<string> ConnectedStandbys() =>
         [.. Server.Senders.Links.Select(link => link.Replica.Host.Name).Order()];
 

@@ -18,6 +18,8 @@ internal abstract class SqlEngine<TServer>(World world, SimProcess process) : ID
 
     public abstract int DefaultPort { get; }
 
+    public bool FenceStops => false;
+
     public World World => world;
 
     public SimProcess Process => process;
