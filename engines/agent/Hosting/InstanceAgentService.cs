@@ -164,7 +164,7 @@ internal sealed class InstanceAgentService(
     // A description of the wrong server does harm too: the manager would take its death for the member's.
     private void EnsureRightServer()
     {
-        if (proof.Problem is { } problem)
+        if (proof.Refusal is { } problem)
         {
             throw new RpcException(new Status(StatusCode.FailedPrecondition, problem));
         }

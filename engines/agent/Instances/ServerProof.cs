@@ -6,11 +6,12 @@ namespace Ham4Db.Agent.Instances;
 
 /// <summary>
 /// Proves that the agent's server is the one that the managers find at its advertised address. An agent that is shown
-/// to have another server takes no write lease and refuses all requests.
+/// to have another server takes no write lease.
 /// </summary>
 internal sealed class ServerProof(
     AgentOptions options,
     IdentityCheck identity,
+    IDatabase database,
     ServerProcess process,
     TimeProvider time,
     ILogger logger
@@ -35,6 +36,9 @@ internal sealed class ServerProof(
     /// <summary>Why the agent's server is another one; null unless that is certain.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>Why requests are refused. An openGauss agent still serves them, because managers reach its server in no other way.</summary>
+    public string? Refusal => options.Database.Engine == Protocol.Engine.Opengauss ? null : Problem;
+
     /// <summary>Takes a manager's description. A server that hangs must not delay the heartbeats, so it is compared later.</summary>
     public void Hear(NamedServer server)
     {
@@ -44,6 +48,12 @@ internal sealed class ServerProof(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        if (options is { Database.Engine: Protocol.Engine.Opengauss, Server.Addresses.Count: > 0 })
+        {
+            await WatchChannelsAsync(stoppingToken);
+            return;
+        }
+
         while (!IsProven)
         {
             var (server, heardAt) = await _named.Reader.ReadAsync(stoppingToken);
@@ -59,6 +69,41 @@ internal sealed class ServerProof(
             }
 
             await Task.Delay(Pause, time, stoppingToken);
+        }
+    }
+
+    // A manager sees openGauss only through its agent. The server's replication channels show which address is its own.
+    private async Task WatchChannelsAsync(CancellationToken cancellationToken)
+    {
+        _wasNamed = true;
+        while (!await TrySettleByChannelsAsync(cancellationToken))
+        {
+            await Task.Delay(Pause, time, cancellationToken);
+        }
+    }
+
+    private async Task<bool> TrySettleByChannelsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var instance = await database.DescribeAsync(members: false, cancellationToken);
+            var isOwn = await ChannelEnds.IsOwnAsync(instance, options.AdvertisedAddress, cancellationToken);
+            if (isOwn == false)
+            {
+                Refute("the agent's server replicates from or to that address");
+            }
+
+            return isOwn is not null;
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            // What cannot be read contradicts nothing, and must not end the agent.
+            Log.LeaseStepFailed(logger, e.Message);
+            return false;
+        }
+        finally
+        {
+            _isUncontradicted = Problem is null;
         }
     }
 
@@ -85,9 +130,14 @@ internal sealed class ServerProof(
         // Until then, the manager may be describing the server as it was before a restart.
         if (Problem is null && time.GetElapsedTime(known.Since, heardAt).TotalSeconds > server.MaxAgeSeconds)
         {
-            Problem =
-                $"{options.Database.DataFolder} on the host {Environment.MachineName} may hold the data of another server than {options.AdvertisedAddress}:{options.Database.Port}: {difference}. Correct that agent's AdvertisedAddress or Database settings.";
-            Log.WrongServer(logger, Problem);
+            Refute(difference);
         }
+    }
+
+    private void Refute(string difference)
+    {
+        Problem =
+            $"{options.Database.DataFolder} on the host {Environment.MachineName} may hold the data of another server than {options.AdvertisedAddress}:{options.Database.Port}: {difference}. Correct that agent's AdvertisedAddress or Database settings.";
+        Log.WrongServer(logger, Problem);
     }
 }

@@ -1,4 +1,5 @@
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Topologies;
@@ -76,6 +77,31 @@ public sealed class IdentityCheckTests
         await other.StopAsync(Token);
         await RefusesAsync(agent, new(build), "port");
         Assert.False(File.Exists(topology.Calls(2)));
+    }
+
+    [Fact]
+    public async Task An_openGauss_agent_with_the_address_of_its_primary_takes_no_write_lease()
+    {
+        await using var topology = await OpenGaussTopology.StartAsync(
+            Three with
+            {
+                SeparateAddresses = true,
+            },
+            cancellationToken: Token
+        );
+        var copied = NodeAgents.OptionsFor(topology, topology.Nodes[1]) with
+        {
+            AdvertisedAddress = topology.Nodes[0].Host,
+            Server = new() { Addresses = [new Uri("http://127.0.0.1:1")] },
+        };
+        await using var agent = await RunningAgent.StartAsync(copied);
+
+        await RunningAgent.EventuallyAsync("it has noticed", () =>
+            Task.FromResult(agent.Part<ServerProof>().Problem is not null)
+        );
+
+        Assert.True(agent.Part<ServerProof>().IsInDoubt);
+        Assert.Equal(Role.Standby, (await agent.DescribeAsync()).Role);
     }
 
     private static AgentOptions WithDataOf(AgentOptions options, PostgreSqlNode node) =>

@@ -118,8 +118,13 @@ internal sealed class OpenGaussDatabase(OpenGaussServer server, AgentOptions opt
             Role = server.IsResponsive ? RoleOf(server) : Role.Down,
         };
 
-    private static Channel ChannelTo(Server other) =>
-        new() { RemoteAddress = other.Host.Address, RemotePort = other.Port + 1 };
+    private Channel ChannelTo(Server other) =>
+        new()
+        {
+            LocalAddress = _server.Host.Address,
+            RemoteAddress = other.Host.Address,
+            RemotePort = other.Port + 1,
+        };
 
     private bool Reaches(Server other) => World.Network.Connects(_server.Host, other.Host);
 

@@ -123,8 +123,7 @@ internal sealed record Setup(SimEngine Engine)
                 HasAgents,
             FaultKind.Rebuild or FaultKind.RollingRestart => HasAgents,
 
-            // A manager has no view of openGauss that is independent of the agent.
-            FaultKind.CopyAgentFile => HasAgents && Engine != SimEngine.OpenGauss,
+            FaultKind.CopyAgentFile => HasAgents,
 
             // With these ports closed, a primary cannot tell the loss of its only manager from a partition.
             FaultKind.CloseAgentPorts => HasAgents && Managers > 1,
