@@ -13,6 +13,7 @@ internal static class PublishingRegistration
             .AddSingleton<KeyValueTargets>()
             .AddSingleton<KeyValuePublisher>()
             .AddSingleton<KeyReadBack>()
+            .AddSingleton<KeyWriteCheck>()
             .AddSingleton<RouterList>()
             .AddSingleton<RouteDecisions>()
             .AddSingleton<RouterUpdater>()

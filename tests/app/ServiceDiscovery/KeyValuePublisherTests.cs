@@ -280,6 +280,44 @@ public sealed class KeyValuePublisherTests
         Assert.Contains(consul.All, request => request.Text.Contains("master/zoo", StringComparison.Ordinal));
     }
 
+    [Theory, InlineData("etcd"), InlineData("consul")]
+    public async Task Check_changes_no_key_and_names_a_store_that_is_down(string kind)
+    {
+        var service = await StartAsync(kind);
+        await using var host = await HostAsync(kind, service.Port);
+        await using (service)
+        {
+            using var outside = new Outside(kind, service.Port);
+            await AddAsync(host);
+            _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+            var epoch = await outside.ReadAsync("mysql/master/shop/epoch");
+
+            Assert.DoesNotContain("could not follow", await CheckAsync(host), StringComparison.Ordinal);
+            Assert.Equal(epoch, await outside.ReadAsync("mysql/master/shop/epoch"));
+        }
+
+        Assert.Contains("could not follow a new primary", await CheckAsync(host), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Check_names_a_token_that_can_only_read()
+    {
+        await using var consul = await Receiver.StartAsync(
+            (context, _) =>
+                HttpMethods.IsGet(context.Request.Method)
+                    ? context.Response.WriteAsync("""[{"Value":"MA==","ModifyIndex":7}]""", context.RequestAborted)
+                    : Receiver.StatusAsync(context, 403)
+        );
+        await using var host = await HostAsync("consul", new Uri(consul.Url).Port);
+        await AddAsync(host);
+        await host.GetAsync("/api/submit-masters-to-kv-stores/");
+
+        Assert.Matches("could not follow a new primary: .* returned 403", await CheckAsync(host));
+    }
+
+    private static async Task<string> CheckAsync(ApiHost host) =>
+        (await host.GetAsync("/api/v2/clusters/shop/check?login=false")).Text;
+
     private static async Task<ServiceProgram> StartAsync(string kind)
     {
         var service =

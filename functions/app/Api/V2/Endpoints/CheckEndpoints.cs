@@ -11,6 +11,7 @@ using Ham4Db.Functions.Readiness;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.ServiceDiscovery;
 using Ham4Db.Functions.Store;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -31,6 +32,7 @@ internal sealed class CheckEndpoints(
     OwnParts parts,
     SetupInspection inspection,
     RouterReach reach,
+    KeyWriteCheck keys,
     ReplicationCredentialSource credentials,
     AllowList allowed,
     Ham4DbOptions options
@@ -80,6 +82,11 @@ internal sealed class CheckEndpoints(
         lines.AddRange(await RouterFindings.ReadAsync(store, options, record.ClusterId, cancellationToken));
         lines.AddRange(await RouterFindings.ReadWarningsAsync(store, options, record.ClusterId, cancellationToken));
         lines.AddRange(await reach.CheckAsync(topology, cancellationToken));
+        if (!ObserveOnly.Applies(options, topology))
+        {
+            lines.AddRange(await keys.RunAsync(record.ClusterId, cancellationToken));
+        }
+
         if (!string.Equals(login, "false", StringComparison.OrdinalIgnoreCase))
         {
             lines.AddRange(await CheckLoginsAsync(topology, cancellationToken));
