@@ -63,6 +63,7 @@ public sealed class RebuildPlanning(
             Primary = topology.Primary?.Key ?? key,
             PromotionEpoch = state.Term?.Epoch ?? 0,
             StartedAt = time.GetUtcNow(),
+            IsCascade = topology.Members.GetValueOrDefault(key)?.Snapshot.Condition is { IsCascade: true },
             DelaySeconds = (server ?? topology.Members.GetValueOrDefault(key)?.Snapshot)?.Replication?.DelaySeconds
                 ?? 0,
             Phase = request.Mode switch

@@ -100,7 +100,7 @@ public sealed class RebuildStep(
             OperationId = $"{rebuild.Uid}-{action}",
             Order = rebuild.Uid,
             Action = action,
-            Role = Role.Standby,
+            Role = rebuild.IsCascade ? Role.CascadeStandby : Role.Standby,
             SourceHost = source.Host,
             SourcePort = source.Port,
             Rebuild = new() { Confirmed = rebuild.Request.IsConfirmed, FromBackup = rebuild.Request.FromBackup },

@@ -65,11 +65,8 @@ public sealed class ReplicaAttachment(
         var source = await reader.SourceOfAsync(clusterId, server, cancellationToken);
         var isPointed =
             source == primary.Key
-            || (
-                server.Replication is { } channel
-                && key.Engine == DatabaseEngine.MySql
-                && channel.SourceServerNumber == primary.ServerNumber
-            );
+            || FollowsByAnotherName(server, primary, rebuild)
+            || (rebuild.IsCascade && Replicates(server));
         if (!isPointed || !Replicates(server) || rebuild.Goal is null)
         {
             if (
@@ -142,6 +139,16 @@ public sealed class ReplicaAttachment(
         var outcome = await engines.For(key).ProbeAsync(key, Timeout, cancellationToken);
         return outcome.Snapshot ?? throw new InstanceUnreachableException(outcome.Failure!);
     }
+
+    // Another cluster's primary can have the same server_id, so the primary must list it, or this rebuild have pointed it.
+    private static bool FollowsByAnotherName(
+        InstanceSnapshot server,
+        InstanceSnapshot primary,
+        RebuildRecord rebuild
+    ) =>
+        server is { Key.Engine: DatabaseEngine.MySql, Replication: { } channel }
+        && channel.SourceServerNumber == primary.ServerNumber
+        && (rebuild.Goal is not null || primary.Replicas.Contains(server.Key));
 
     private async Task StartAsync(
         ClusterTopology topology,

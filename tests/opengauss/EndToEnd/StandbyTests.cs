@@ -1,5 +1,6 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Rebuilding;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
 using Ham4Db.Functions.Recovery.Repair;
 using Ham4Db.Functions.State.Recovery;
@@ -10,6 +11,23 @@ namespace Ham4Db.Engines.OpenGauss.Tests.EndToEnd;
 public sealed class StandbyTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_rebuilt_cascade_standby_keeps_its_role()
+    {
+        await using var fleet = await OpenGaussFleet.StartAsync(new());
+
+        await fleet.PostAsync(
+            $"clusters/{fleet.ClusterId}/rebuilds",
+            new { instance = $"{fleet.Key(3)}", confirm = true }
+        );
+
+        await fleet.WaitForAsync("the rebuild has ended", async () =>
+            (await fleet.StateAsync()).Rebuilds is [{ Phase: RebuildPhase.Ended }]
+        );
+        Assert.Equal("", (await fleet.StateAsync()).Rebuilds[0].Error);
+        Assert.True((await fleet.MemberAsync(3)).Snapshot.Condition?.IsCascade);
+    }
 
     [Fact]
     public async Task Dead_standbys_are_started_in_their_roles_and_one_that_does_not_start_is_left_to_a_person_after_some_attempts()

@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using System.Text.Json;
 using Ham4Db.Core.Model;
 using Ham4Db.EndToEnd.Tests.Support;
@@ -174,10 +175,13 @@ internal sealed class OpenGaussFleet : WatchedApp
     }
 
     /// <summary>Asks the app's API for something.</summary>
-    public async Task<JsonElement> PostAsync(string path)
+    public async Task<JsonElement> PostAsync(string path, object? body = null)
     {
         using var http = new HttpClient { BaseAddress = new Uri($"http://{Options.ListenAddress}") };
-        using var answer = await http.PostAsync($"/api/opengauss/v2/{path}", content: null);
+        using var answer = await http.PostAsync(
+            $"/api/opengauss/v2/{path}",
+            body is null ? null : JsonContent.Create(body)
+        );
         var text = await answer.Content.ReadAsStringAsync();
         if (!answer.IsSuccessStatusCode)
         {

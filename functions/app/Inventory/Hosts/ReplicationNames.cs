@@ -5,7 +5,12 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Inventory.Hosts;
 
 /// <summary>The names under which replicas are to find their sources (register-hostname-unresolve): a virtual address, or the name of another network.</summary>
-public sealed class ReplicationNames(FleetStore store, EngineRegistry engines, Ham4DbOptions options)
+public sealed class ReplicationNames(
+    FleetStore store,
+    EngineRegistry engines,
+    ServerComparison servers,
+    Ham4DbOptions options
+)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
@@ -44,7 +49,7 @@ public sealed class ReplicationNames(FleetStore store, EngineRegistry engines, H
         {
             null =>
                 $"{address} is registered as the name of {source.Key} for its replicas, and cannot be checked: {outcome.Failure!.Message}",
-            { } found when SameServer.Is(found, source) => null,
+            { } found when await servers.IsSameAsync(found, source, cancellationToken) => null,
             _ =>
                 $"{address} is registered as the name of {source.Key} for its replicas, but resolves to another server.",
         };

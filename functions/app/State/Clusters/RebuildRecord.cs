@@ -44,6 +44,9 @@ public sealed record RebuildRecord : StoredRecord
     /// <summary>The replication delay to restore.</summary>
     public long DelaySeconds { get; init; }
 
+    /// <summary>It is an openGauss cascade standby, and stays one.</summary>
+    public bool IsCascade { get; init; }
+
     /// <summary>The position that the server has to reach; null until it replicates.</summary>
     public string? Goal { get; init; }
 

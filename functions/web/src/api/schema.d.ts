@@ -2396,6 +2396,8 @@ export interface components {
             percent?: null | number;
             /** @description The replication delay to restore. */
             delaySeconds?: number;
+            /** @description It is an openGauss cascade standby, and stays one. */
+            isCascade?: boolean;
             /** @description The position that the server has to reach; null until it replicates. */
             goal?: null | string;
             /** @description Everything that only this server had is known to be exported. */
