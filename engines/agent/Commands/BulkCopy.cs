@@ -13,7 +13,14 @@ internal static partial class BulkCopy
 
     private const int SetPipeSize = 1031;
 
-    public static async Task RunAsync(Stream source, Stream destination, CancellationToken cancellationToken)
+    /// <exception cref="OperationCanceledException">The destination has taken no block for <paramref name="longestStall"/>.</exception>
+    public static async Task RunAsync(
+        Stream source,
+        Stream destination,
+        TimeSpan longestStall,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
     {
         EnlargePipe(source);
         EnlargePipe(destination);
@@ -27,7 +34,9 @@ internal static partial class BulkCopy
                 throwOnEndOfStream: false,
                 cancellationToken
             );
-            await destination.WriteAsync(block.Memory[..count], cancellationToken);
+            using var limit = new CancellationTokenSource(longestStall, time);
+            using var stall = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+            await destination.WriteAsync(block.Memory[..count], stall.Token);
         } while (count > 0);
     }
 

@@ -28,6 +28,8 @@ internal sealed class BackupDonor(
     /// <summary>The trailer that ends a download: "ok", or why the backup failed.</summary>
     public const string Outcome = "backup-outcome";
 
+    // The backup sends its last files while it blocks commits, so a target that hangs must not hold it.
+    private static readonly TimeSpan LongestStall = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan TicketLifetime = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<string, long> _tickets = new(StringComparer.Ordinal);
@@ -68,7 +70,7 @@ internal sealed class BackupDonor(
         var backup = programs.CommandFor("mariadb-backup", arguments, database.BuildTimeout) with
         {
             Variables = [new("MYSQL_PWD", database.MySql.Password)],
-            ReadOutput = (output, token) => BulkCopy.RunAsync(output, context.Response.Body, token),
+            ReadOutput = (output, token) => BulkCopy.RunAsync(output, context.Response.Body, LongestStall, time, token),
         };
         await context.Response.StartAsync(context.RequestAborted);
         var result = await runner.RunAsync(backup, context.RequestAborted);

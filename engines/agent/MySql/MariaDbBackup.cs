@@ -14,7 +14,8 @@ internal sealed class MariaDbBackup(
     DatabaseOptions options,
     MySqlServer server,
     DatabasePrograms programs,
-    CommandRunner runner
+    CommandRunner runner,
+    TimeProvider time
 ) : ICopyMethod
 {
     private static readonly string[] PositionFiles = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
@@ -92,7 +93,7 @@ internal sealed class MariaDbBackup(
                 ?? throw new ActionFailedException("The backup has no binary log position.")
         );
 
-    private static async Task DownloadAsync(RebuildTerms terms, Stream destination, CancellationToken cancellationToken)
+    private async Task DownloadAsync(RebuildTerms terms, Stream destination, CancellationToken cancellationToken)
     {
         var pinned = terms.Offer.CertificateSha256;
         using var handler = new SocketsHttpHandler
@@ -126,7 +127,7 @@ internal sealed class MariaDbBackup(
         );
         response.EnsureSuccessStatusCode();
         await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
-        await BulkCopy.RunAsync(body, destination, cancellationToken);
+        await BulkCopy.RunAsync(body, destination, Timeout.InfiniteTimeSpan, time, cancellationToken);
         var outcome = response.TrailingHeaders.TryGetValues(BackupDonor.Outcome, out var values)
             ? values.First()
             : "the stream ended early";
