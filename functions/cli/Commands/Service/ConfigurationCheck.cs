@@ -26,6 +26,7 @@ internal static class ConfigurationCheck
                 Directory.GetCurrentDirectory()
             ).Load(file, settings);
             notes.AddRange(loaded.Notes);
+            notes.AddRange(CheckAccess(file, loaded.Options));
             if (loaded.Options.UseSSL)
             {
                 ServerTls.From(loaded.Options);
@@ -36,6 +37,33 @@ internal static class ConfigurationCheck
         {
             return [.. notes, .. exception.Notes];
         }
+    }
+
+    // The packaged service reads this directory's files as its own account.
+    private static IEnumerable<ConfigurationNote> CheckAccess(string file, Ham4DbOptions options)
+    {
+        if (Path.GetDirectoryName(Path.GetFullPath(file)) != "/etc/ham4db")
+        {
+            return [];
+        }
+
+        var named = typeof(Ham4DbOptions)
+            .GetProperties()
+            .Where(setting =>
+                setting.Name.EndsWith("KeyFile", StringComparison.Ordinal)
+                || setting.Name.EndsWith("CertFile", StringComparison.Ordinal)
+                || setting.Name.EndsWith("CAFile", StringComparison.Ordinal)
+            )
+            .Select(setting => setting.GetValue(options))
+            .OfType<string>();
+        return ServiceAccess
+            .FindUnreadable("ham4db", named.Prepend(file).Distinct())
+            .Select(path => new ConfigurationNote(
+                ConfigurationNoteLevel.Warning,
+                path,
+                "",
+                "The service's account, ham4db, cannot read this file."
+            ));
     }
 
     // systemd passes this file to the service, so the check must see the same variables.
