@@ -102,13 +102,23 @@ internal sealed class DatabasePrograms(DatabaseOptions options, CommandRunner ru
                 EndsChildren = endsChildren,
                 Variables = Variables,
                 OnProcess = progress is null ? null : progress.Works,
-                OnLine = progress is null ? null : line => progress.Say(line.Trim(), PercentIn(line)),
+                OnLine = progress is null ? null : line => Report(program, line, progress),
             },
             cancellationToken
         );
 
     public Command CommandFor(string program, IReadOnlyList<string> arguments, TimeSpan timeout) =>
         new(PathOf(program), arguments, timeout) { Setting = "Database:BinFolder" };
+
+    // A server that gs_ctl starts prints its own log there too, with warnings that need no action.
+    private static void Report(string program, string line, IActionProgress progress)
+    {
+        var percent = PercentIn(line);
+        if (program != "gs_ctl" || percent is not null || line.Contains("[gs_ctl]", StringComparison.Ordinal))
+        {
+            progress.Say(line.Trim(), percent);
+        }
+    }
 
     private string PathOf(string program) =>
         options.BinFolder.Length > 0 ? Path.Combine(options.BinFolder, program) : program;

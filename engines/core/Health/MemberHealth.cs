@@ -26,7 +26,8 @@ public static class MemberHealth
                 member.IsDemoted
                 && !member.IsKeptDown()
                 && (member.IsUnfenced || member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }),
-            names => $"The former primary {names} is not fenced and may accept writes.",
+            names =>
+                $"The former primary {names} is not fenced and may accept writes. Stop it, or forget it if it is permanently gone.",
             (facts, _) => $"ham4db recoveries {facts.Topology.ClusterId}"
         ),
         new(
@@ -34,14 +35,14 @@ public static class MemberHealth
             HealthState.Degraded,
             (facts, member) => MayHoldOnlyCopy(member) && facts.Topology.IsReplicaOfLostSite(member),
             names => $"These replicas have diverged and may hold the only copy of committed transactions: {names}.",
-            (_, member) => $"ham4db errant {member.Key}"
+            (_, member) => ShowOwnTransactions(member.Key)
         ),
         new(
             HealthCode.FormerPrimaryDiverged,
             HealthState.Degraded,
             (_, member) => MayHoldOnlyCopy(member),
             names => $"The former primary {names} has diverged and may hold the only copy of committed transactions.",
-            (_, member) => $"ham4db errant {member.Key}"
+            (_, member) => ShowOwnTransactions(member.Key)
         ),
         new(
             HealthCode.ReplicaNotReplicating,
@@ -164,6 +165,14 @@ public static class MemberHealth
             $"The agent of {names} is down, so Ham4Db cannot see that server. Its replication still works.",
             ShowAgents
         );
+
+    private static string ShowOwnTransactions(InstanceKey key) =>
+        key.Engine switch
+        {
+            DatabaseEngine.MySql => $"ham4db errant {key}",
+            DatabaseEngine.PostgreSql => $"ham4db rejoin {key}",
+            _ => $"ham4db rebuild {key} --dry-run",
+        };
 
     private static bool MayHoldOnlyCopy(ClusterMember member) =>
         member is { IsDiverged: true, WasReplacedWithoutLoss: false };

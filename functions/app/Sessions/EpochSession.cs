@@ -115,7 +115,9 @@ public sealed class EpochSession(
         if (state.Epoch != ticket.Epoch || active != ticket.Uid)
         {
             throw new RecoverySupersededException(
-                $"{ticket.Uid} (epoch {ticket.Epoch}) was superseded by a newer recovery or operation: the epoch is {state.Epoch}. Nothing was changed."
+                state.Epoch == ticket.Epoch
+                    ? $"{ticket.Uid} has already ended, or another manager has superseded it. Nothing was changed."
+                    : $"{ticket.Uid} (epoch {ticket.Epoch}) was superseded by a newer recovery or operation: the epoch is {state.Epoch}. Nothing was changed."
             );
         }
 

@@ -64,7 +64,7 @@ internal static class RejoinCommand
         var source = rejoin.Source is null ? "the primary" : SafeText.Markup(rejoin.Source.ToString()!);
         screen.Line(
             rejoin.IsAccepted
-                ? $"[green]The server will be rewound and will replicate from {source}.[/]"
+                ? $"[green]The server will be rewound or rebuilt, and will replicate from {source}.[/]"
                 : $"To replace its data and let it replicate from {source}, run 'ham4db rebuild {instance} --confirm'."
         );
     }

@@ -88,7 +88,7 @@ internal sealed class RejoinEndpoints(
             clusterId,
             key,
             context.Caller(),
-            $"{key} will be rewound, discarding its unreplicated transactions: {demoted.ErrantGtidSet ?? "not known"}."
+            $"{key} will be rewound or rebuilt, discarding its unreplicated transactions: {demoted.ErrantGtidSet ?? "not known"}."
                 + (isForced ? " The rejoin is forced." : "")
         );
         return TypedResults.Json(
