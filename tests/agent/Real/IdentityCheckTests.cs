@@ -91,10 +91,9 @@ public sealed class IdentityCheckTests
         );
         var copied = NodeAgents.OptionsFor(topology, topology.Nodes[1]) with
         {
-            AdvertisedAddress = topology.Nodes[0].Host,
             Server = new() { Addresses = [new Uri("http://127.0.0.1:1")] },
         };
-        await using var agent = await RunningAgent.StartAsync(copied);
+        await using var agent = await RunningAgent.StartAsync(copied, advertised: topology.Nodes[0].Host);
 
         await RunningAgent.EventuallyAsync("it has noticed", () =>
             Task.FromResult(agent.Part<ServerProof>().Problem is not null)

@@ -33,13 +33,13 @@ internal sealed class RunningAgent : IAsyncDisposable
     /// <summary>With the token.</summary>
     public InstanceAgent.InstanceAgentClient Client => _client.Value;
 
-    public static async Task<RunningAgent> StartAsync(AgentOptions options)
+    public static async Task<RunningAgent> StartAsync(AgentOptions options, string advertised = "127.0.0.1")
     {
         options = options with
         {
             ListenAddress = "127.0.0.1",
             Port = 0,
-            AdvertisedAddress = "127.0.0.1",
+            AdvertisedAddress = advertised,
             ClusterName = "Test-Cluster",
             NodeName = options.NodeName.Length > 0 ? options.NodeName : "n1",
             Access = options.Access == new AccessOptions() ? new() { Token = Token } : options.Access,
