@@ -74,8 +74,13 @@ public sealed class RebuildGuardTests
         }
     }
 
-    [Fact]
-    public async Task A_state_directory_that_fills_up_during_the_installation_leaves_a_running_server_and_no_copy()
+    [Theory]
+    [InlineData(true, "done")]
+    [InlineData(false, "No space left")]
+    public async Task A_state_directory_that_fills_up_during_the_installation_leaves_a_running_server_and_no_copy(
+        bool hasReserve,
+        string outcome
+    )
     {
         await using var topology = await Topology.StartAsync(new() { Layout = new([-1, 0]), SemiSync = false }, Token);
         var server = topology.Servers[1];
@@ -84,6 +89,12 @@ public sealed class RebuildGuardTests
         donorHost.Kill();
         host.Kill();
         await using var disk = await SmallDisk.CreateAsync(1, Token);
+        if (!hasReserve)
+        {
+            // A directory in the place of the first spare keeps the agent from creating any.
+            Directory.CreateDirectory(Path.Combine(disk.Folder, ".reserve-0"));
+        }
+
         var options = OptionsOf(server) with { StateFolder = disk.Folder };
         await using var donor = await RunningAgent.StartAsync(OptionsOf(topology.Primary));
         await using var agent = await RunningAgent.StartAsync(options);
@@ -103,7 +114,7 @@ public sealed class RebuildGuardTests
         disk.Fill();
         var installation = await agent.ActAsync(Request(Action.Install));
 
-        Assert.Contains("No space left", installation.Message, StringComparison.Ordinal);
+        Assert.Contains(outcome, installation.Message, StringComparison.Ordinal);
         await agent.SucceedAsync(Request(Action.Discard));
         Assert.False(Directory.Exists(copy));
         await server.ExecuteAsync("DO 1", Token);

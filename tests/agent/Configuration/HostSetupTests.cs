@@ -4,7 +4,6 @@ using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.MySql;
 using Ham4Db.Agent.PostgreSql;
-using Ham4Db.Agent.Tests.Support;
 
 namespace Ham4Db.Agent.Tests.Configuration;
 
@@ -60,9 +59,22 @@ public sealed class HostSetupTests : IDisposable
         var work = Directory.CreateDirectory($"{_folder}/work").FullName;
         Assert.True(DurableFile.ShareMount(work, _folder));
 
-        await using var mount = await Mount.CreateAsync(work, "--bind", work);
+        await RunAsync("mount", "--bind", work, work);
+        try
+        {
+            Assert.False(DurableFile.ShareMount(work, _folder));
+        }
+        finally
+        {
+            await RunAsync("umount", work);
+        }
 
-        Assert.False(DurableFile.ShareMount(work, _folder));
+        static async Task RunAsync(string program, params string[] arguments)
+        {
+            using var process = Process.Start(program, arguments);
+            await process.WaitForExitAsync(CancellationToken.None);
+            Assert.Equal(0, process.ExitCode);
+        }
     }
 
     [Theory]
