@@ -216,6 +216,9 @@ public sealed class FailoverTests
     public async Task A_standby_that_was_split_off_is_no_rival_and_does_not_prevent_a_failover()
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(new PostgreSqlTopologyOptions());
+        await fleet.WaitForAsync("it is known as a standby", async () =>
+            (await fleet.StateAsync()).Desired.Find(fleet.Key(2)) is not null
+        );
         await fleet.Topology.Nodes[2].ExecuteAsync("SELECT pg_promote()", Cancelled);
         await fleet.WaitForAsync("it has departed, and no primary is a duplicate", async () =>
             (await fleet.StateAsync()).Desired.Find(fleet.Key(2)) is { HasDeparted: true }
