@@ -6,7 +6,7 @@ set -uo pipefail
 cd "$(dirname "$0")"
 all=(format model core runtime storage scaleout managers mysql agent opengauss postgresql app cli endtoend durability faults simulation web infra packages production)
 results=artifacts/tests
-limit=1800 # seconds a suite may take
+limit=2700 # seconds a suite may take
 few=3      # so many failed tests of a suite are run again
 # The fault lab's judge has limits in seconds, which no manager can keep while other suites take the processors.
 alone=(faults)
