@@ -1,3 +1,4 @@
+using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Telemetry;
 using Ham4Db.Storage;
@@ -34,8 +35,10 @@ public sealed class MemoryFallback(
         {
             return;
         }
+        // The self-test leaves a row that never has a term.
         var states = await store
             .States.ListAsync(cancellationToken)
+            .Where(row => row.ClusterId != RecoveryRequest.SelfTestClusterId)
             .ToLookupAsync(
                 row => row.State.Term is { IsProtected: true },
                 row => row.State,
