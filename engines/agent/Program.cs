@@ -51,7 +51,7 @@ catch (ConfigurationException e)
 
 if (afterStop)
 {
-    return HungAgentFence.Run(options);
+    return HungAgentFence.Run(options, new(options.Database), Console.Error);
 }
 
 // A missing device does not keep the agent from starting, because it can fence the server without it.

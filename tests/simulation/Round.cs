@@ -32,13 +32,23 @@ internal sealed class Round(Scenario scenario, Detail detail, Sabotage sabotage 
                 Text = WithNames(violation.Text),
             }
         );
-        return RoundResult.Of(scenario, violations) with
+        var result = RoundResult.Of(scenario, violations) with
         {
             Trace = $"{scheduler.Trace:x16}",
             Steps = scheduler.Steps,
             SimulatedSeconds = scheduler.Now.TotalSeconds,
             Transcript = detail == Detail.None ? [] : _world.Transcript.ConvertAll(Format),
         };
+        var hasPostmortem =
+            _world.IsVerbose
+            && violations.Count > 0
+            && violations.TrueForAll(one => one.Kind != ViolationKind.Simulator);
+        return hasPostmortem
+            ? result with
+            {
+                Postmortem = scheduler.Run(() => Postmortem.ReadAsync(site)).ConvertAll(WithNames),
+            }
+            : result;
     }
 
     private async Task<bool> RunAsync(Site site, Judge judge)

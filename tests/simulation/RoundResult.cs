@@ -15,6 +15,9 @@ internal sealed record RoundResult(int Seed, SimEngine Engine, bool IsProtected,
 
     public IReadOnlyList<string> Transcript { get; init; } = [];
 
+    /// <summary>What the API showed after a verbose round with a violation.</summary>
+    public IReadOnlyList<string> Postmortem { get; init; } = [];
+
     public static RoundResult Of(Scenario scenario, IReadOnlyList<Violation> violations) =>
         new(scenario.Seed, scenario.Setup.Engine, scenario.Setup.IsProtected, violations);
 

@@ -1,5 +1,4 @@
 using Ham4Db.Agent.Actions;
-using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Instances;
 
@@ -11,26 +10,24 @@ internal static class HungAgentFence
 {
     /// <summary>The unit's ExecStopPost.</summary>
     /// <returns>The exit code.</returns>
-    public static int Run(AgentOptions options)
+    public static int Run(AgentOptions options, ServerProcess process, TextWriter log)
     {
         try
         {
             var store = new StateStore(options.StateFolder);
             var lease = store.LoadLease();
-            var server = Postmaster.Read(options.Database).Process;
+            var server = process.Read().Process;
             if (options.Fencing.UsesLease && lease.Witnesses.Count > 0 && server.Alive && server.Pid == lease.WriterPid)
             {
-                ProcessTable.Suspend(server.Pid);
-                Console.Error.WriteLine(
-                    "The agent hung, so the primary is suspended until its write lease is renewed."
-                );
+                process.Suspend(server.Pid);
+                log.WriteLine("The agent hung, so the primary is suspended until its write lease is renewed.");
                 store.SaveLease(lease with { IsSuspended = true });
             }
             return 0;
         }
         catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException)
         {
-            Console.Error.WriteLine($"The write lease cannot be read or stored: {e.Message}");
+            log.WriteLine($"The write lease cannot be read or stored: {e.Message}");
             return 1;
         }
     }

@@ -18,6 +18,15 @@ internal class ServerProcess(DatabaseOptions options)
         return $"{pid}.{ProcessTable.Find(pid)?.StartTicks}";
     }
 
+    public virtual string[] ReadArguments(int pid) => ProcessTable.ArgumentsOf(pid);
+
+    /// <summary>Empty for none. The agent's own unit says nothing about a server that the agent has started.</summary>
+    public virtual string FindUnit(int pid)
+    {
+        var unit = ProcessTable.UnitOf($"{pid}");
+        return unit == ProcessTable.UnitOf("self") ? "" : unit;
+    }
+
     public virtual bool MaySignal(int pid) => ProcessTable.MaySignal(pid);
 
     public virtual void Kill(int pid) => ProcessTable.Kill(pid, ProcessTable.Find(pid)?.StartTicks ?? 0);

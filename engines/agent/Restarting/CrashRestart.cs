@@ -79,7 +79,7 @@ internal sealed class CrashRestart(
         {
             _attempts = 0;
         }
-        if (SeenServer.Read(process.Identify(), postmaster) is { } server)
+        if (SeenServer.Read(process, postmaster) is { } server)
         {
             gate.Watch(server);
         }

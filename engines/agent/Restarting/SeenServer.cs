@@ -1,4 +1,3 @@
-using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Instances;
 
 namespace Ham4Db.Agent.Restarting;
@@ -11,15 +10,11 @@ namespace Ham4Db.Agent.Restarting;
 internal sealed record SeenServer(string Identity, Postmaster Postmaster, IReadOnlyList<string> Arguments, string Unit)
 {
     /// <summary>Null if the process is just ending, because it then shows neither its arguments nor its unit.</summary>
-    public static SeenServer? Read(string identity, Postmaster postmaster)
+    public static SeenServer? Read(ServerProcess process, Postmaster postmaster)
     {
-        var pid = postmaster.Process.Pid;
-        var unit = ProcessTable.UnitOf($"{pid}");
-        var arguments = ProcessTable.ArgumentsOf(pid);
-
-        // The agent's own unit says nothing about a server that the agent has started.
-        return arguments.Length == 0
-            ? null
-            : new(identity, postmaster, arguments, unit == ProcessTable.UnitOf("self") ? "" : unit);
+        var identity = process.Identify();
+        var unit = process.FindUnit(postmaster.Process.Pid);
+        var arguments = process.ReadArguments(postmaster.Process.Pid);
+        return arguments.Length == 0 ? null : new(identity, postmaster, arguments, unit);
     }
 }

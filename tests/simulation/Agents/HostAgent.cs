@@ -2,6 +2,7 @@ extern alias Agent;
 
 using System.Text;
 using Agent::Ham4Db.Agent.Actions;
+using Agent::Ham4Db.Agent.Commands;
 using Agent::Ham4Db.Agent.Configuration;
 using Agent::Ham4Db.Agent.Fencing;
 using Agent::Ham4Db.Agent.Hosting;
@@ -9,6 +10,7 @@ using Agent::Ham4Db.Agent.Http;
 using Agent::Ham4Db.Agent.Instances;
 using Agent::Ham4Db.Agent.Protocol;
 using Agent::Ham4Db.Agent.Rebuilding;
+using Agent::Ham4Db.Agent.Restarting;
 using Ham4Db.Simulator.Managers;
 using Ham4Db.Simulator.Servers;
 using Microsoft.Extensions.DependencyInjection;
@@ -22,6 +24,9 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
 
     private readonly DataCopy _copy = new();
     private ServiceProcess? _service;
+
+    /// <summary>Its watchdog has suspended the server.</summary>
+    public event System.Action<Server>? Fenced;
 
     public string AdvertisedAddress { get; set; } = server.Host.Address;
 
@@ -106,12 +111,48 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
             .AddSingleton<IDatabase>(database)
             .AddSingleton<IDataReplacement>(new SimReplacement(database, _copy))
             .AddSingleton<InstanceAgentService>();
+        if (site.Setup.IsSupervised)
+        {
+            services
+                .AddSingleton<IWatchdog>(
+                    new SimWatchdog(process, () => World.Scheduler.Nature.Start(() => ReplaceHungAsync(process)))
+                )
+                .AddSingleton(database)
+                .AddSingleton<IRestartMethod, SimRestart>()
+                .AddSingleton<CommandRunner>()
+                .AddSingleton<ServiceUnit>()
+                .AddHostedService<CrashRestart>();
+        }
+    }
+
+    // The pauses are the start of ExecStopPost, and then RestartSec with the start of the next agent.
+    private async Task ReplaceHungAsync(SimProcess hung)
+    {
+        World.Tell($"systemd kills {this}");
+        StartBlockers++;
+        hung.Kill();
+        await World.Scheduler.DelayAsync(World.Scheduler.Between(100, 300));
+        if (Host.Responds)
+        {
+            var options = Configure();
+            HungAgentFence.Run(options, new SimServerProcess(options.Database, server), TextWriter.Null);
+        }
+
+        if (server.Process.IsSignaled)
+        {
+            Fenced?.Invoke(server);
+        }
+
+        await World.Scheduler.DelayAsync(World.Scheduler.Between(1500, 2500));
+        StartBlockers--;
+        Start();
     }
 
     private AgentOptions Configure() =>
         new()
         {
             NodeName = Host.Name,
+            Restart = new() { Enabled = site.Setup.IsSupervised },
             AdvertisedAddress = AdvertisedAddress,
             StateFolder = Path.Combine(site.Folder, Host.Name),
             Server = new()

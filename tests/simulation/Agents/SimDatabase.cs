@@ -154,7 +154,7 @@ internal abstract class SimDatabase(Server server, AgentOptions options, SimProc
 
     protected void Tell(string what) => World.TellChange(server.Host, server, what);
 
-    protected void EnsureRoom()
+    public void EnsureRoom()
     {
         if (server.Host.IsDiskFull)
         {
@@ -184,7 +184,7 @@ internal abstract class SimDatabase(Server server, AgentOptions options, SimProc
         }
     }
 
-    protected async Task StartAsync(CancellationToken cancellationToken)
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
         if (server.Phase == ServerPhase.Down)
         {

@@ -35,6 +35,10 @@ internal sealed class SimServerProcess(DatabaseOptions options, Server server) :
 
     public override string Identify() => $"{server.Process.Id}";
 
+    public override string[] ReadArguments(int pid) => ["simulated"];
+
+    public override string FindUnit(int pid) => "";
+
     public override bool MaySignal(int pid) => pid > 0;
 
     public override void Kill(int pid)

@@ -8,6 +8,7 @@ namespace Ham4Db.Simulator.Commands;
 internal sealed class SimulateCommand : Command
 {
     private const int SearchedSeeds = 100_000;
+    private const int ProgressInterval = 500;
 
     private readonly Option<int> _seed = Number("--seed", "The first seed.", standard: 1, most: 1_000_000_000);
     private readonly Option<int> _rounds = Number(
@@ -47,7 +48,7 @@ internal sealed class SimulateCommand : Command
     private readonly Option<DirectoryInfo> _transcripts = new Option<DirectoryInfo>("--transcripts")
     {
         Description =
-            "Writes the scenario and the verbose transcript of each round with a violation to this directory.",
+            "Writes the scenario, the verbose transcript and the final API responses of each round with a violation to this directory.",
     }.AcceptExistingOnly();
 
     public SimulateCommand()
@@ -112,6 +113,7 @@ internal sealed class SimulateCommand : Command
             arguments.GetValue(_jobs),
             transcripts is null ? Detail.None : Detail.EventsAndLogs
         );
+        var played = 0;
         var results = campaign.Play(scenarios, Report);
 
         var hours = campaign.ProcessorTime.TotalHours;
@@ -138,6 +140,12 @@ internal sealed class SimulateCommand : Command
 
         void Report(RoundResult result)
         {
+            played++;
+            if (played % ProgressInterval == 0)
+            {
+                Console.Error.WriteLine($"{played} rounds have ended.");
+            }
+
             if (result.Violations.Count == 0)
             {
                 return;
@@ -152,6 +160,7 @@ internal sealed class SimulateCommand : Command
                     Path.Combine(transcripts.FullName, $"{result.Seed}.txt"),
                     [$"{scenario.Setup}.", .. result.Transcript]
                 );
+                File.WriteAllLines(Path.Combine(transcripts.FullName, $"{result.Seed}.api"), result.Postmortem);
             }
 
             if (arguments.GetValue(_first))

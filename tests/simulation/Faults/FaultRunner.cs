@@ -31,6 +31,7 @@ internal sealed class FaultRunner
         _services = new ServiceFaults(site, backups);
         _operator = new OperatorActions(site);
         _sites = new SiteFaults(site, _servers, _operator);
+        site.Agents.ForEach(agent => agent.Fenced += OnFenced);
         World.ServerChanged += OnServerChanged;
         World.StoreWriting += () => Count(FaultTrigger.StoreWrites);
         World.WritesGranted += () => Count(FaultTrigger.MillisecondsAfterGrant);
@@ -61,6 +62,10 @@ internal sealed class FaultRunner
         _lastActive = _site.Managers.Find(manager => manager.Host == actor) ?? _lastActive;
         Count(FaultTrigger.ServerChanges);
     }
+
+    // A watchdog turns the hang of an agent into a short one of its primary.
+    private void OnFenced(Server server) =>
+        _strikes.Add(new(FaultKind.HangServer, server, World.Now) { EndedAt = World.Now });
 
     private void Count(FaultTrigger happened)
     {

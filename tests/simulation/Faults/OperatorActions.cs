@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Ham4Db.Simulator.Engines;
 using Ham4Db.Simulator.Managers;
 using Ham4Db.Simulator.Scenarios;
@@ -12,6 +13,8 @@ internal sealed class OperatorActions(Site site)
     private const int ReattachAttempts = 10;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan JobLead = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan JobPatience = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan RestartPatience = TimeSpan.FromSeconds(40);
 
     public HashSet<Server> TakenOut { get; } = [];
@@ -23,6 +26,16 @@ internal sealed class OperatorActions(Site site)
     public Task RunAsync(Blow blow) =>
         blow.Kind switch
         {
+            FaultKind.Switchover when site.Setup.SchedulesWork => RunJobAsync(
+                blow,
+                "a switchover",
+                new() { ["kind"] = "switchover" }
+            ),
+            FaultKind.RollingRestart when site.Setup.SchedulesWork => RunJobAsync(
+                blow,
+                "a rolling restart",
+                new() { ["kind"] = "rollingRestart" }
+            ),
             FaultKind.Switchover => RequestAsync(
                 blow,
                 "requests a switchover",
@@ -76,9 +89,26 @@ internal sealed class OperatorActions(Site site)
     }
 
     /// <summary>Whether the cluster has a job that has not ended, or no manager says.</summary>
-    public async Task<bool> HasOpenJobAsync(Blow blow) =>
+    private async Task<bool> HasOpenJobAsync(Blow blow) =>
         await CallAsync(blow, $"{Cluster}/jobs", body: null) is not { Status: 200 } response
         || JsonElement.Parse(response.Body).EnumerateArray().Any(job => job.Text("state") is "scheduled" or "running");
+
+    /// <summary>Starts or schedules a job, and waits for its end.</summary>
+    public async Task RunJobAsync(Blow blow, string what, JsonObject job)
+    {
+        if (site.Setup.SchedulesWork)
+        {
+            job["at"] = World.Scheduler.Nature.Clock.GetUtcNow() + JobLead;
+        }
+
+        var verb = site.Setup.SchedulesWork ? "schedules" : "starts";
+        await RequestAsync(blow, $"{verb} {what}", $"{Cluster}/jobs", job.ToJsonString());
+        var end = World.Now + JobPatience;
+        while (World.Now < end && await HasOpenJobAsync(blow))
+        {
+            await World.Scheduler.DelayAsync(TimeSpan.FromSeconds(1));
+        }
+    }
 
     public async Task<bool> RequestAsync(Blow blow, string what, string path, string body)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Ham4Db.Simulator.Scenarios;
 using Ham4Db.Simulator.Servers;
 
@@ -9,7 +10,6 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
     // No round draws this variant, because the operator ignores the manual, and only a busy primary gives itself away.
     private const int MistakenPromotion = 60;
 
-    private static readonly TimeSpan DrillPatience = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan TimeBetweenStarts = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan TimeToDecide = TimeSpan.FromSeconds(15);
 
@@ -191,16 +191,16 @@ internal sealed class SiteFaults(Site site, ServerFaults servers, OperatorAction
         World.Network.Cuts.Remove(cut);
     }
 
-    private async Task DrillAsync(Blow blow)
+    private Task DrillAsync(Blow blow)
     {
         var fault = blow.Fault.Variant % 2 == 0 ? "kill" : "isolate";
-        var body =
-            $$"""{"kind":"drill","fault":"{{fault}}","switchBack":{{(blow.Fault.Variant % 3 == 0 ? "true" : "false")}},"confirm":true}""";
-        await operators.RequestAsync(blow, $"starts a drill that will {fault} the primary", $"{Cluster}/jobs", body);
-        var end = World.Now + DrillPatience;
-        while (World.Now < end && await operators.HasOpenJobAsync(blow))
+        var job = new JsonObject
         {
-            await World.Scheduler.DelayAsync(TimeSpan.FromSeconds(1));
-        }
+            ["kind"] = "drill",
+            ["fault"] = fault,
+            ["switchBack"] = blow.Fault.Variant % 3 == 0,
+            ["confirm"] = true,
+        };
+        return operators.RunJobAsync(blow, $"a drill that will {fault} the primary", job);
     }
 }

@@ -22,16 +22,7 @@ internal sealed class PlacementRule(Truth truth)
     /// <summary>Tells the managers the placement, as an operator would.</summary>
     public async Task ApplyAsync()
     {
-        var setup = truth.Setup;
-        var groups = truth.World.Servers.GroupBy(server =>
-            setup.Zones.Count > 0
-                ? $"\"zone\":\"{setup.Zones[server.Number - 1]}\""
-                : $"\"site\":\"{setup.SiteOf(server.Number)}\""
-        );
-        var bodies = groups.Select(group =>
-            $"{{\"instances\":[{string.Join(',', group.Select(server => $"\"{server.Key()}\""))}],{group.Key}}}"
-        );
-        foreach (var body in setup.Zones.Count > 0 ? bodies.Append("""{"acrossZones":true}""") : bodies)
+        foreach (var body in ListRequests())
         {
             var response = await truth
                 .Site.Managers[0]
@@ -57,6 +48,11 @@ internal sealed class PlacementRule(Truth truth)
             );
         }
 
+        if (commit.Server.Number == truth.Setup.ReportingServer)
+        {
+            truth.Report(ViolationKind.WrongPlacement, $"{commit.Server} must never be promoted.");
+        }
+
         _site = site;
     }
 
@@ -69,6 +65,33 @@ internal sealed class PlacementRule(Truth truth)
                 "The wrong replicas acknowledge commits, or the standby site does not have one leader."
             );
         }
+    }
+
+    private IEnumerable<string> ListRequests()
+    {
+        foreach (var group in truth.World.Servers.GroupBy(server => DescribePlace(server.Number)))
+        {
+            var instances = string.Join(',', group.Select(server => $"\"{server.Key()}\""));
+            yield return $$"""{"instances":[{{instances}}],{{group.Key}}}""";
+        }
+
+        if (truth.Setup.Zones.Count > 0)
+        {
+            yield return """{"acrossZones":true}""";
+        }
+    }
+
+    private string DescribePlace(int number)
+    {
+        var setup = truth.Setup;
+        string?[] members =
+        [
+            setup.Zones.Count > 0 ? $"\"zone\":\"{setup.Zones[number - 1]}\"" : null,
+            setup.StandbyServers > 0 ? $"\"site\":\"{setup.SiteOf(number)}\"" : null,
+            number == setup.PriorityServer ? "\"priority\":10" : null,
+            number == setup.ReportingServer ? "\"neverPromote\":true,\"neverAcknowledge\":true" : null,
+        ];
+        return string.Join(',', members.OfType<string>());
     }
 
     private bool IsRightAcknowledger(Server replica)

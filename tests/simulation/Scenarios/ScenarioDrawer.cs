@@ -103,7 +103,7 @@ internal sealed class ScenarioDrawer(Dice dice)
         return new Scenario(seed, plot.Setup, storms.Continue(plot.Faults, count: dice.Of((3, 0), (2, 1), (1, 2))));
     }
 
-    private Scenario DrawPlaced(int seed)
+    private Setup DrawPlacedSetup()
     {
         var plain = DrawProtected(dice.OneOf(SimEngine.MySql, SimEngine.MariaDb, SimEngine.PostgreSql));
         var zones = dice.Of<string[]>((3, []), (1, ["a", "b", "c"]), (2, ["a", "b", "c", "a", "b"]));
@@ -113,11 +113,22 @@ internal sealed class ScenarioDrawer(Dice dice)
             Zones = zones,
             StandbyServers = zones.Length > 0 ? 0 : 3,
             HasDistantServer = false,
+            IsSupervised = dice.Chance(60),
+            ReportingServer = zones.Length == 5 && dice.Chance(30) ? 5 : 0,
+            PriorityServer = dice.Chance(30) ? 3 : 0,
+            SchedulesWork = dice.Chance(30),
         };
-        if (zones.Length > 0 && setup.Managers > 1)
+        return setup switch
         {
-            setup = setup with { Managers = 3, HostsStore = true };
-        }
+            { StandbyServers: > 0 } when dice.Chance(25) => setup with { Zones = ["a", "b", "c", "d", "e", "f"] },
+            { StandbyServers: 0, Managers: > 1 } => setup with { Managers = 3, HostsStore = true },
+            _ => setup,
+        };
+    }
+
+    private Scenario DrawPlaced(int seed)
+    {
+        var setup = DrawPlacedSetup();
 
         var storms = new StormDrawer(dice, setup);
         var kinds = Enum.GetValues<FaultKind>().Where(kind => kind >= FaultKind.LoseZone && setup.Allows(kind));

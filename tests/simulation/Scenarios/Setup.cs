@@ -84,6 +84,18 @@ internal sealed record Setup(SimEngine Engine)
     /// <summary>How many of the last servers are at a standby site, 30 ms away.</summary>
     public int StandbyServers { get; init; }
 
+    /// <summary>As on a joined host, systemd watches each agent, and the agent restarts a crashed server.</summary>
+    public bool IsSupervised { get; init; }
+
+    /// <summary>The number of a server that is never promoted and never acknowledges; 0 for none.</summary>
+    public int ReportingServer { get; init; }
+
+    /// <summary>The number of a server with a higher promotion priority; 0 for none.</summary>
+    public int PriorityServer { get; init; }
+
+    /// <summary>Operators schedule switchovers, rolling restarts and drills, instead of starting them immediately.</summary>
+    public bool SchedulesWork { get; init; }
+
     public bool IsPlaced => Zones.Count > 0 || StandbyServers > 0;
 
     public bool IsMySqlFamily => Engine is SimEngine.MySql or SimEngine.MariaDb;
@@ -106,6 +118,7 @@ internal sealed record Setup(SimEngine Engine)
     /// <summary>Whether the commits of one server may wait for another. Decided here, not by the product.</summary>
     public bool MayAcknowledge(int replica, int primary) =>
         replica != primary
+        && replica != ReportingServer
         && SiteOf(replica) == SiteOf(primary)
         && (Zones.Count == 0 || Zones[replica - 1] != Zones[primary - 1]);
 
@@ -154,7 +167,10 @@ internal sealed record Setup(SimEngine Engine)
             Managers == 1 ? "1 manager" : $"{Managers} managers",
             HostsStore ? "the store on the cluster" : "",
             HasAgents ? "agents" : "no agents",
+            IsSupervised ? "watchdogs and restarts" : "",
             HasRouter ? "HAProxy" : "",
+            ReportingServer > 0 ? $"db{ReportingServer} only reports" : "",
+            PriorityServer > 0 ? $"db{PriorityServer} has priority" : "",
             Zones.Count > 0 ? $"zones {string.Concat(Zones)}" : "",
             StandbyServers > 0 ? $"the last {StandbyServers} at a standby site" : "",
             HasDistantServer ? $"db{SourceOf.Count} is distant" : "",

@@ -25,9 +25,11 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
 
     public bool StartsReadOnly => Number != 1 || !Setup.StartsWritable;
 
-    /// <summary>The protected setup turns that off for servers that share a zone.</summary>
+    /// <summary>The protected setup turns that off for servers that share a zone or never acknowledge.</summary>
     public bool StartsAcknowledging =>
-        Setup.Waiting != Scenarios.Waiting.Never && Setup.Zones.Count(zone => zone == Setup.Zones[Number - 1]) < 2;
+        Setup.Waiting != Scenarios.Waiting.Never
+        && Number != Setup.ReportingServer
+        && Setup.Zones.Count(zone => zone == Setup.Zones[Number - 1]) < 2;
 
     public override bool AcceptsWrites => Phase == ServerPhase.Running && !IsReadOnly;
 
