@@ -119,6 +119,19 @@ public sealed class RejoinOldPrimary(
                 };
             }
 
+            // Its former source can return at any moment, and send what the new primary lacks.
+            if (
+                found
+                    is {
+                        Key.Engine: DatabaseEngine.MySql,
+                        Replication: { Receiver: not ReplicationThreadState.Stopped } channel
+                    }
+                && channel.Source != primary
+            )
+            {
+                await server.ApplyAsync(session => session.StopReceiverAsync(cancellationToken), cancellationToken);
+            }
+
             // The old one first: what the new one commits in between must not look errant.
             var mine = await old.ProbeAsync(cancellationToken);
             var theirs = await ProbeAsync(primary, cancellationToken);
