@@ -243,13 +243,14 @@ public static class OlderState
         && TimelineOf(standby) == TimelineOf(primary.Snapshot);
 
     // A fenced primary starts in recovery and writes nothing, so the end of its WAL is all that it came back with.
+    // Unlike a start position, that includes the record of a shutdown.
     static bool HasMoreThanFenced(InstanceSnapshot primary, InstanceSnapshot standby) =>
         primary is { Key.Engine: DatabaseEngine.PostgreSql, Replication: null, IsSuperReadOnly: true }
         && GtidSet.TryParse(primary.GtidKind, primary.ExecutedGtidSet, out var held)
         && GtidSet.TryParse(standby.GtidKind, standby.Replication?.RetrievedGtidSet ?? "", out var retrieved)
         && (held, retrieved) is (WalSet { End: > 0 } own, WalSet received)
         && received.Timeline == own.Timeline
-        && received.End > own.End + ShutdownRecord;
+        && received.End > own.End;
 
     // Uptimes come in whole seconds.
     static bool MayHaveStartedBefore(InstanceSnapshot standby, InstanceSnapshot primary) =>
