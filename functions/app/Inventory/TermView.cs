@@ -112,6 +112,10 @@ internal static class TermView
         var lost = restarted.BeforeReverting! with
         {
             IsReverted = true,
+            LostAtRestart = OlderState.Lost(
+                restarted.Snapshot,
+                members.SelectMany(member => OlderState.SetsOf(member.Snapshot))
+            ),
             IsLastCheckValid = false,
             IsLastCheckPartial = false,
             LastChecked = restarted.LastChecked,

@@ -65,8 +65,15 @@ internal static class TermLearner
             )
             .Where(member => !member.IsDemoted && member.Key != term.Key && term.Precedes(member));
 
-        static bool IsClosedStray(ClusterMember member) =>
-            member is { HasDeparted: false } and ({ RestartedReadOnly: true } or { RestartedWithoutSource: true });
+        bool IsClosedStray(ClusterMember member) =>
+            !member.HasDeparted
+            && (member.RestartedReadOnly || member.RestartedWithoutSource || HasForgottenRejoin(member));
+
+        // No probe has seen it as a replica, so its restart shows no change of its role.
+        bool HasForgottenRejoin(ClusterMember member) =>
+            state.Desired.Find(member.Key) is { WasDemoted: true }
+            && member is { Key.Engine: DatabaseEngine.MySql, Snapshot: { IsReadOnly: true, IsReplica: false } }
+            && member.FindStart() > leftAt;
 
         // This observation takes any writable server for departed, so the stored state decides.
         bool IsRestoredPrimary(ClusterMember member) =>

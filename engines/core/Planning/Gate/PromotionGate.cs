@@ -64,17 +64,19 @@ public static class PromotionGate
     public static PlanBlocker? CheckLivingPrimary(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
     {
         var witnesses = Witnesses.OfRole(topology, primary);
-        var (missing, tooMany) = policy.IsWithoutStore switch
+        var isProtected = primary.HoldsProtectedTerm;
+        var missing = policy.IsWithoutStore && isProtected ? FindNonFollowers(topology, primary) : witnesses.Missing;
+        var mayHaveRival = policy.IsWithoutStore switch
         {
-            false => (witnesses.Missing, witnesses.Majority),
+            false => missing.Count >= witnesses.Majority,
 
-            // One server cannot commit alone, even if it was promoted. The store may need this primary to return.
-            true when primary.HoldsProtectedTerm => (FindNonFollowers(topology, primary), 2),
+            // A promoted server cannot commit without an acknowledger. The store may need this primary to return.
+            true when isProtected => CanCommitTogether(missing, primary.Placement),
 
             // A manager without the store does not know which replicas the others count: any one may have been promoted.
-            true => (witnesses.Missing, 1),
+            true => missing.Count > 0,
         };
-        if (policy.RequiresMajority && missing.Count >= tooMany)
+        if (policy.RequiresMajority && mayHaveRival)
         {
             return new(
                 BlockerCode.NoQuorum,
@@ -105,6 +107,11 @@ public static class PromotionGate
     public static bool NeedsReplicasToCommit(ClusterMember primary, PrimaryOutage outage) =>
         primary.Snapshot.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout
         && AlwaysWaited(primary, outage);
+
+    private static bool CanCommitTogether(IReadOnlyList<InstanceKey> servers, Placement? placement) =>
+        servers.Any(source =>
+            servers.Any(replica => replica != source && placement?.Excludes(replica, source) != true)
+        );
 
     // Members that respond count too, because they may have moved to a successor that this manager does not know of.
     // A diverged former primary follows no server until it is rebuilt, which needs a writable primary.

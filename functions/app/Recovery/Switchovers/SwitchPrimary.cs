@@ -109,9 +109,14 @@ public sealed class SwitchPrimary(
         }
 
         var isPromoting = begun.Contains(RecoveryTimeline.Promote);
+
+        // A successor that has restarted since is read-only, and gets its writes back like any restarted primary.
         var isPromoted =
-            isPromoting
-            && await PromotionSequence.IsDoneAsync(engines.For(candidate.Key), candidate.Key, cancellationToken);
+            steps.Exists(step => step.Step == RecoveryTimeline.Promote && step.HasSucceeded())
+            || (
+                isPromoting
+                && await PromotionSequence.IsDoneAsync(engines.For(candidate.Key), candidate.Key, cancellationToken)
+            );
         if (isPromoted)
         {
             // The promotion has happened, even if another recovery is in charge by now.
