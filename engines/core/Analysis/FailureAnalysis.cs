@@ -208,10 +208,14 @@ public static class FailureAnalysis
             HasRival = false,
             IsSurplus = false,
             IsKnownDown = member.IsKnownDown,
-            HasErrantReplica = replicas.Any(r =>
-                (!IsDowntimed(r, now) || r.Downtime?.Reason == Downtime.LostInRecovery)
-                && !string.IsNullOrEmpty(ErrantTransactions.Of(topology, r))
-            ),
+
+            // The leader of a standby site is no witness, but its data counts.
+            HasErrantReplica = topology
+                .ReplicasOf(member.Key)
+                .Any(r =>
+                    (!IsDowntimed(r, now) || r.Downtime?.Reason == Downtime.LostInRecovery)
+                    && !string.IsNullOrEmpty(ErrantTransactions.Of(topology, r))
+                ),
         };
     }
 

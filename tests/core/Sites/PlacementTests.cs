@@ -1,3 +1,4 @@
+using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Protection;
@@ -10,6 +11,16 @@ namespace Ham4Db.Core.Tests.Sites;
 /// <summary>What zones, sites and the rules of servers mean for plans, repairs and checks.</summary>
 public sealed class PlacementTests
 {
+    [Fact]
+    public void Errant_transactions_on_the_leader_of_a_standby_site_are_reported()
+    {
+        var fleet = PlacedFleet.Of("abcDE").Member([4], leader => leader with { ErrantGtidSet = "1-4-1" });
+
+        var findings = FailureAnalysis.Analyze(fleet.Topology, new(), TestFleet.Now);
+
+        Assert.Contains(findings, finding => finding.Warnings.Contains(StructureWarning.ErrantGtid));
+    }
+
     [Fact]
     public void The_highest_priority_is_promoted()
     {

@@ -55,6 +55,19 @@ public sealed class LateArrivals(RecoveryTimeline timeline)
         return input with { Plan = input.Plan with { Steps = [.. steps] } };
     }
 
+    /// <summary>Why a replica is left to its rejoin, because its receiver has run since the plan; null if it can move.</summary>
+    internal static string? WhyNotMove(InstanceSnapshot replica, RecoveryPlan plan)
+    {
+        var isAhead =
+            replica.Replication is { Receiver: not ReplicationThreadState.Stopped } channel
+            && channel.Source == plan.OldPrimary
+            && GtidSet.TryParse(replica.GtidKind, plan.FindPlannedSet(), out var planned)
+            && GtidSet.TryParse(replica.GtidKind, channel.RetrievedGtidSet, out var received)
+            && !planned.IsEmpty
+            && !planned.Contains(received);
+        return isAhead ? $"{replica.Key} has received more from {plan.OldPrimary} than {plan.Candidate}." : null;
+    }
+
     private static bool HasEveryAcknowledged(ClusterMember candidate, ClusterMember old) =>
         old.FinalGtidSet.Length > 0
         && GtidSet.TryParse(candidate.Snapshot.GtidKind, old.FinalGtidSet, out var acknowledged)

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Planning;
+using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 
@@ -27,6 +28,12 @@ public sealed class RepointReplicas(ReplicaMover mover, LostReplicaDetacher deta
     )
     {
         List<(InstanceKey Replica, MoveResult Result)> moved = [];
+
+        // A diverged PostgreSQL standby refuses its new source automatically.
+        Func<InstanceSnapshot, Task<string?>>? whyNotMove = plan
+            is { Kind: RecoveryKind.DeadPrimary, OldPrimary.Engine: DatabaseEngine.MySql, UsesPositions: false }
+            ? replica => Task.FromResult(LateArrivals.WhyNotMove(replica, plan))
+            : null;
         foreach (
             var stage in plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint).GroupBy(s => s.Stage).OrderBy(g => g.Key)
         )
@@ -39,7 +46,7 @@ public sealed class RepointReplicas(ReplicaMover mover, LostReplicaDetacher deta
                             await mover.MoveAsync(
                                 ticket,
                                 step,
-                                whyNotMove: null,
+                                whyNotMove,
                                 mayComeLater: plan.Kind == RecoveryKind.DeadPrimary,
                                 cancellationToken,
                                 go
