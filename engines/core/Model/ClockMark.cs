@@ -31,6 +31,7 @@ public sealed record ClockMark(string Process, TimeSpan Offset)
             LastChecked = member.LastChecked + step,
             StartedAfter = member.StartedAfter + step,
             DownSince = member.DownSince + step,
+            WasDownSince = member.WasDownSince + step,
             BinlogPositionUnchangedSince = member.BinlogPositionUnchangedSince + step,
         };
     }

@@ -160,6 +160,9 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>Since when every probe has found its server down, by the manager's clock; null if the latest did not.</summary>
     public DateTimeOffset? DownSince { get; init; }
 
+    /// <summary>Since when every probe had found its server down before its latest start; null if none had.</summary>
+    public DateTimeOffset? WasDownSince { get; init; }
+
     /// <summary>It is probed through its agent, and the latest probe did not reach that agent.</summary>
     public bool LacksAgent { get; init; }
 

@@ -93,14 +93,25 @@ public class AcknowledgerTests
         AssertVerdict(isSafe, fleet, lost: 2, TestFleet.Key(1));
     }
 
-    [Theory, InlineData(3600, true), InlineData(5, false)]
-    public void A_replica_that_restarted_since_the_last_check_proves_nothing(int uptime, bool isSafe)
+    [
+        Theory,
+        InlineData(3600, null, true),
+        InlineData(5, null, false),
+        InlineData(5, 2, false),
+        InlineData(5, -600, true)
+    ]
+    public void A_replica_that_restarted_since_the_last_check_proves_nothing_unless_it_was_down_then(
+        int uptime,
+        int? downSince,
+        bool isSafe
+    )
     {
         var fleet = TestFleet
             .Oracle(2)
             .Snapshot([2, 3], s => s with { SeenAt = TestFleet.Now.AddSeconds(20), UptimeSeconds = 3600, SemiSync =
                         new() { ReplicaEnabled = true } })
             .Snapshot([2], s => s with { UptimeSeconds = uptime })
+            .Member([2], m => m with { WasDownSince = downSince is { } at ? TestFleet.Now.AddSeconds(at) : null })
             .Snapshot([1], s => s with { SemiSync = Waiting(1) });
 
         AssertVerdict(isSafe, fleet, lost: 0, TestFleet.Key(1));

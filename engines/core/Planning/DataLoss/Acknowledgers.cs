@@ -67,6 +67,7 @@ sealed class Acknowledgers
             .. _direct
                 .Where(member => member is { IsLastCheckValid: true, HadNoSourceAtRestart: false })
                 .Where(member => MayForgetAtRestart(member) && IsWaitedFor(member) && !WasExcluded(member))
+                .Where(member => !WasDownAtLastCheck(member))
                 .Where(member =>
                     member.FindStart() > _primary.SeenAt + ProbeRound
                     || HasRestartedWithoutPrimary(member)
@@ -102,6 +103,10 @@ sealed class Acknowledgers
             || !_primary.SemiSync.IsLossless
             || member.DiscardedGtidSet.Length > 0
         );
+
+    // Whatever its earlier process has acknowledged is in the primary's snapshot, so a loss of that would be known.
+    bool WasDownAtLastCheck(ClusterMember member) =>
+        !_old.IsUnseen && member.WasDownSince <= _primary.SeenAt && !IsListed(member);
 
     // A restart turns the replica side on again, which says nothing about the process that may have lost its relay log.
     bool WasExcluded(ClusterMember member) =>
