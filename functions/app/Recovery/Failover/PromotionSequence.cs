@@ -62,17 +62,19 @@ public static class PromotionSequence
         finally
         {
             // It is needed after this, and what comes in between may take its time.
-            await TryEndLimitAsync(session);
+            await TryEndLimitAsync(session, cancellationToken);
         }
     }
 
-    private static async Task TryEndLimitAsync(IInstanceSession session)
+    // This stays within a switchover's deadline, because its undo must not wait for a silent candidate.
+    private static async Task TryEndLimitAsync(IInstanceSession session, CancellationToken cancellationToken)
     {
         try
         {
-            await session.LimitSilenceAsync(TimeSpan.Zero, CancellationToken.None);
+            await session.LimitSilenceAsync(TimeSpan.Zero, cancellationToken);
         }
-        catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
+        catch (Exception exception)
+            when (exception is InstanceOperationException or InstanceUnreachableException or OperationCanceledException)
         {
             // What was done before counts.
         }

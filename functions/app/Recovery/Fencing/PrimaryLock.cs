@@ -1,3 +1,4 @@
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
@@ -63,10 +64,11 @@ public sealed class PrimaryLock(
         var servers = members.Where(m => !m.Snapshot.IsBinlogServer).OrderBy(m => m.Key).ToList();
         var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
 
-        // A standby site has no vote, unless an operator is making it the active one.
+        // A standby site votes only on its promotion after a disaster. A site switch must be undone without it.
+        var promoted = state.Work?.Request is { Kind: RecoveryKind.DeadPrimary } request ? request.Site : null;
         var active = state.Term is { } term ? state.FindSite(term.Key) : null;
         var voters = servers.FindAll(m =>
-            active is null || state.FindSite(m.Key) == active || state.FindSite(m.Key) == state.Work?.Request?.Site
+            active is null || state.FindSite(m.Key) == active || state.FindSite(m.Key) == promoted
         );
         var locks = voters
             .Where(m => m.IsLastCheckValid)

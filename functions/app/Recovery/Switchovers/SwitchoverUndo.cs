@@ -43,13 +43,11 @@ public sealed class SwitchoverUndo(
         CancellationToken cancellationToken
     )
     {
-        var topology = await reader.LookAsync(
-            input.Ticket.ClusterId,
-            claim.Living,
-            FailoverTimeouts.Probe,
-            cancellationToken
-        );
         var plan = input.Plan!;
+
+        // The locks do not cover the site to which the primary moves.
+        var asked = plan.Site is null ? claim.Living : claim.Living.Append(plan.Candidate!.Value);
+        var topology = await reader.LookAsync(input.Ticket.ClusterId, asked, FailoverTimeouts.Probe, cancellationToken);
         var moved = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Repoint, cancellationToken);
         var direct = input.Request.Replicas.Where(key =>
             !moved.Contains(key) || !ForeignPromotion.IsOnlyMoved(topology, plan, key)
