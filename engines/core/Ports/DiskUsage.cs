@@ -4,4 +4,11 @@ namespace Ham4Db.Core.Ports;
 /// <param name="Path">A directory of the server on it.</param>
 /// <param name="TotalBytes">Its size.</param>
 /// <param name="FreeBytes">The space that the server can still use.</param>
-public sealed record DiskUsage(string Path, long TotalBytes, long FreeBytes);
+public sealed record DiskUsage(string Path, long TotalBytes, long FreeBytes)
+{
+    // A file system refuses writes shortly before its last block.
+    private const long LeastFreeBytes = 1 << 20;
+
+    /// <summary>Whether the server can no longer write to it.</summary>
+    public bool IsFull() => FreeBytes < LeastFreeBytes;
+}

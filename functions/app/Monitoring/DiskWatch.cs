@@ -7,9 +7,6 @@ namespace Ham4Db.Functions.Monitoring;
 /// <summary>Asks the agents of a cluster for free disk space from time to time. The results feed the verdict and the analysis.</summary>
 public sealed class DiskWatch(EngineRegistry engines, TimeProvider time)
 {
-    // A file system refuses writes shortly before its last block.
-    private const long LeastFreeBytes = 1 << 20;
-
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<(InstanceKey Server, string Path), DiskTrend> _trends = new();
@@ -49,7 +46,7 @@ public sealed class DiskWatch(EngineRegistry engines, TimeProvider time)
         {
             var disks = await control.ReadDisksAsync(key, cancellationToken);
             var now = time.GetElapsedTime(_started);
-            _isFull[key] = disks.Any(disk => disk.FreeBytes < LeastFreeBytes);
+            _isFull[key] = disks.Any(disk => disk.IsFull());
             _findings[key] =
             [
                 .. disks

@@ -96,6 +96,10 @@ public sealed class SwitchoverCatchUp(
             await CatchUpAsync(switchover, old, cancellationToken);
             await switchover.Siblings.MoveAheadAsync(() => CatchUpAsync(switchover, old, cancellationToken));
         }
+        else if (await IsOutOfSpaceAsync(old.Key, cancellationToken))
+        {
+            throw new InstanceOperationException($"The disk of {old.Key} is full. Writes were not stopped.");
+        }
 
         await new StayingAcknowledgers(engines, reader, time).EnsureAsync(switchover, cancellationToken);
 
@@ -111,6 +115,21 @@ public sealed class SwitchoverCatchUp(
         if (lines.FirstOrDefault(line => line.Status == CheckStatus.Fail) is { } harm)
         {
             throw new InstanceOperationException($"{harm.Description} Writes were not stopped.");
+        }
+    }
+
+    // The write stop and its undo would each wait for space, and the failover would wait for both.
+    private async Task<bool> IsOutOfSpaceAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var disks = engines.For(key).Control is { } agent ? await agent.ReadDisksAsync(key, cancellationToken) : [];
+            return disks.Any(disk => disk.IsFull());
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            // A silent agent must not prevent the switchover away from its host.
+            return false;
         }
     }
 
