@@ -148,7 +148,10 @@ internal sealed class LeaseGuard(
         lock (_signals)
         {
             var wasSuspended = lease.State.IsSuspended;
-            var mayRun = wasSuspended ? MayResume : lease.Holds;
+
+            // A drill suspends a server too, and never resumes one that was replaced.
+            var isReplacedInDrill = lease.IsReplaced && Server.State == "T";
+            var mayRun = wasSuspended || isReplacedInDrill ? MayResume : lease.Holds;
             if (!mayRun && Server is var server && MayWrite(server))
             {
                 process.Suspend(server.Pid);

@@ -245,7 +245,7 @@ public sealed partial class ClusterEntity(
             if (demoted is not null && report.Lost.Length > 0)
             {
                 state = await AmendAsync(state, demoted.RecoveryUid, r =>
-                    DemotionTransitions.CorrectLoss(r, report, demoted.WasProtected)
+                    DemotionTransitions.CorrectLoss(r, report, demoted.WasProtected, demoted.WasStale)
                 );
             }
 

@@ -239,7 +239,7 @@ internal sealed class DrillSteps(
     {
         var primary = job.SwitchesBack
             ? await switchovers.RunAsync(job, drill.Primary, caller, cancellationToken)
-            : drill.Successor;
+            : (await store.States.GetAsync(job.ClusterId, cancellationToken)).Term?.Key ?? drill.Successor;
         var report =
             $"{drill.Primary} was {(job.Fault == DrillFault.Isolate ? "isolated" : "killed")}, and {drill.Successor} replaced it. "
             + $"Writes stopped for {Seconds(drill.OutageMilliseconds)}. No acknowledged commit was lost. "

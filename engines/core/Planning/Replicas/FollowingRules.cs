@@ -31,7 +31,9 @@ static class FollowingRules
         {
             return reason;
         }
-        if (replica is { IsDiverged: true, Snapshot.Replication.IsRunning: false })
+        // A standby that runs on its new copy stays marked until its rebuild ends, which waits for its stream.
+        var hasNewCopy = replica is { Key.Engine: DatabaseEngine.PostgreSql, IsRebuilding: true, ErrantGtidSet: "" };
+        if (!hasNewCopy && replica is { IsDiverged: true, Snapshot.Replication.IsRunning: false })
         {
             return "it has diverged";
         }

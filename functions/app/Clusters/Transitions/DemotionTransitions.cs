@@ -65,7 +65,12 @@ internal static class DemotionTransitions
         };
 
     /// <summary>The recovery with the loss that its old primary revealed when it returned.</summary>
-    public static RecoveryRecord CorrectLoss(RecoveryRecord recovery, RejoinReport report, bool wasProtected = false)
+    public static RecoveryRecord CorrectLoss(
+        RecoveryRecord recovery,
+        RejoinReport report,
+        bool wasProtected = false,
+        bool wasStale = false
+    )
     {
         // The servers of a lost site return in any order, and a replica may have only a part of the loss.
         if (
@@ -86,7 +91,10 @@ internal static class DemotionTransitions
 
         // A primary that waited for its replicas usually dies with commits that no client has been told of.
         var wasWaiting =
-            plan is { Loss.Verdict: LossVerdict.None, Site: null }
+            (
+                plan is { Loss.Verdict: LossVerdict.None, Site: null }
+                || (wasStale && plan.Loss.Verdict == LossVerdict.Possible)
+            )
             && recovery.Kind == RecoveryKind.DeadPrimary
             && !report.WroteAlone;
         var caveat = wasWaiting ? " Its commits waited for replicas, so clients may never have seen them succeed." : "";

@@ -161,7 +161,9 @@ public sealed class RejoinByRebuild(
                         {
                             // A fenced server's settings no longer show that its commits waited.
                             WroteAlone =
-                                !own.AreBeforeRestart && !ClusterTopology.CommitsWait(old) && !demotion.WasProtected,
+                                !own.AreBeforeRestart
+                                && !ClusterTopology.CommitsWait(old)
+                                && demotion is { WasProtected: false, WasStale: false },
                             Lost = own.Commits is { } commits
                                 ? $"{commits} transaction{(commits == 1 ? "" : "s")}"
                                 : "",
