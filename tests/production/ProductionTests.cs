@@ -70,6 +70,7 @@ public sealed class ProductionTests(Supplies supplies)
         );
         await shop.SurviveAsync("power failure", () => FailPrimaryAsync(lab, shop, "off", "on"));
         await shop.SurviveAsync("partition", () => FailPrimaryAsync(lab, shop, "cut", "heal"));
+        await shop.SurviveAsync("hung agent", () => HangAgentAsync(lab, shop));
         await shop.SurviveAsync("drill", () => shop.RunAsync("m1", "ham4db drill shop --switch-back --confirm"));
         await shop.SurviveAsync("drill with an isolated primary", () =>
             shop.RunAsync("m2", "ham4db drill shop --fault isolate --confirm")
@@ -146,6 +147,16 @@ public sealed class ProductionTests(Supplies supplies)
         await lab.ControlAsync(fault, primary);
         await shop.UntilWrittenAsync(DateTimeOffset.UtcNow);
         await lab.ControlAsync(repair, primary);
+    }
+
+    private static async Task HangAgentAsync(Lab lab, Shop shop)
+    {
+        var primary = await shop.FindPrimaryAsync();
+        await lab.RunAsync(primary, "kill -STOP $(systemctl show -P MainPID ham4db-agent)");
+        await lab.UntilAsync(
+            primary,
+            "journalctl -b -u ham4db-agent | grep 'The agent hung, so the primary is suspended'"
+        );
     }
 
     // The store's own commits wait for them too, and their firewalls keep them from resetting their old connections.

@@ -18,6 +18,11 @@ internal sealed partial class HardwareWatchdog(AgentOptions options, ILogger log
     // A previous agent may have died with the device armed.
     private bool _mayBeArmed = true;
 
+    private volatile bool _isUnusable;
+    private volatile bool _isTooSlow;
+
+    public bool IsBroken => _isUnusable || _isTooSlow;
+
     private string Device => options.Fencing.WatchdogDevice;
 
     public void Feed(TimeSpan? deadline)
@@ -32,9 +37,12 @@ internal sealed partial class HardwareWatchdog(AgentOptions options, ILogger log
             {
                 Disarm();
             }
+
+            _isUnusable = false;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
+            _isUnusable = true;
             Report(e.Message);
         }
     }
@@ -57,7 +65,8 @@ internal sealed partial class HardwareWatchdog(AgentOptions options, ILogger log
             _seconds = seconds;
             var granted = seconds;
             var result = Control(device.SafeFileHandle, SetTimeout, ref granted);
-            if (result != 0 || granted > seconds)
+            _isTooSlow = result != 0 || granted > seconds;
+            if (_isTooSlow)
             {
                 Report($"it does not accept a timeout of {seconds} s.");
             }

@@ -9,6 +9,8 @@ internal sealed class Watchdogs(IEnumerable<IWatchdog> all, WriteLease lease, Ti
     private readonly IWatchdog[] _all = [.. all];
     private (TimeSpan? Deadline, long At)? _last;
 
+    public bool IsAnyBroken => _all.Any(watchdog => watchdog.IsBroken);
+
     /// <summary>Only the loop that enforces the lease may call this, after it has done so.</summary>
     /// <param name="isEnforced">The loop has found the lease expired, and has seen to it that the server accepts no writes.</param>
     public void Feed(bool isEnforced)

@@ -23,6 +23,7 @@ internal sealed class Heartbeat(
     ServerProof proof,
     OwnCertificate certificate,
     StateDiskWatch disk,
+    Watchdogs watchdogs,
     HttpClients clients,
     TimeProvider time,
     ILogger logger
@@ -287,7 +288,8 @@ internal sealed class Heartbeat(
             !proof.IsProven,
             proof.Problem,
             certificate.Files?.FindNearExpiry(time.GetUtcNow()),
-            disk.IsFull
+            disk.IsFull,
+            watchdogs.IsAnyBroken
         );
 
     private HttpClient NewClient()

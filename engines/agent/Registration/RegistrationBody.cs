@@ -21,6 +21,7 @@ internal sealed record RegistrationBody(
     string? IdentityProblem,
     DateTimeOffset? CertificateExpiresAt,
     bool IsDiskFull,
+    bool IsWatchdogBroken,
     string? SilenceOf = null
 );
 

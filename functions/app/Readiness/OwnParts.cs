@@ -130,6 +130,14 @@ public sealed class OwnParts(
             );
         }
 
+        if (agent.Report.IsWatchdogBroken)
+        {
+            yield return AgentProblem(
+                $"The agent of {key} cannot use its hardware watchdog, and its log says why.",
+                key
+            );
+        }
+
         var unreached = agent.Report.UnreachedWitnesses.Split(' ');
         foreach (
             var replica in topology

@@ -9,6 +9,7 @@ using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Ham4Db.Agent.Tests.Fencing;
@@ -34,6 +35,33 @@ public sealed class WatchdogTests
         Assert.Equal(5, lease.Remaining.TotalSeconds);
 
         void Renew() => lease.HearReplica("n2", "agent", time.GetTimestamp(), new("source", IsConnected: true));
+    }
+
+    [Fact]
+    public void A_device_is_reported_until_it_can_be_opened_and_while_it_refuses_the_timeout()
+    {
+        var device = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+        using var watchdog = new HardwareWatchdog(
+            new() { Fencing = new() { WatchdogDevice = device } },
+            NullLogger.Instance
+        );
+
+        watchdog.Feed(deadline: null);
+        Assert.True(watchdog.IsBroken);
+
+        using var file = new FileStream(
+            device,
+            FileMode.CreateNew,
+            FileAccess.Write,
+            FileShare.ReadWrite,
+            bufferSize: 0,
+            FileOptions.DeleteOnClose
+        );
+        watchdog.Feed(deadline: null);
+        Assert.False(watchdog.IsBroken);
+
+        watchdog.Feed(TimeSpan.FromSeconds(5));
+        Assert.True(watchdog.IsBroken);
     }
 
     [Fact]

@@ -15,6 +15,7 @@ public sealed class OwnPartsTests
     [InlineData("identityProblem", "\"It has another server.\"", "It has another server.")]
     [InlineData("certificateExpiresAt", "\"2030-01-02T00:00:00Z\"", "valid only until 2030-01-02")]
     [InlineData("isDiskFull", "true", "cannot write to its state directory")]
+    [InlineData("isWatchdogBroken", "true", "cannot use its hardware watchdog")]
     [InlineData("lease", """{"unreached":["10.0.1.2:3306"]}""", "Open 10.0.1.2:15001")]
     public async Task An_agent_reports_it(string member, string value, string expected)
     {

@@ -51,6 +51,9 @@ public sealed record AgentReport
     /// <summary>It cannot write to its state directory.</summary>
     public bool IsDiskFull { get; init; }
 
+    /// <summary>The agent cannot use the hardware watchdog that is configured.</summary>
+    public bool IsWatchdogBroken { get; init; }
+
     /// <summary>How it speaks.</summary>
     public AgentProtocol Protocol { get; init; }
 

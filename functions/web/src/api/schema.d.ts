@@ -79,6 +79,8 @@ export interface components {
             silenceOf?: null | string;
             /** @description The agent cannot write to its state directory. */
             isDiskFull?: null | boolean;
+            /** @description The agent cannot use the hardware watchdog that is configured. */
+            isWatchdogBroken?: null | boolean;
         };
         /**
          * @description How an agent speaks.
@@ -468,6 +470,11 @@ export interface components {
              * @description Since when every probe has found its server down, by the manager's clock; null if the latest did not.
              */
             downSince?: null | string;
+            /**
+             * Format: date-time
+             * @description Since when every probe had found its server down before its latest start; null if none had.
+             */
+            wasDownSince?: null | string;
             /** @description It is probed through its agent, and the latest probe did not reach that agent. */
             lacksAgent?: boolean;
             /** @description The latest probe got no answer from the server or its host. */

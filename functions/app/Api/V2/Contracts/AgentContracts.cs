@@ -89,6 +89,7 @@ internal sealed record AgentView(
 /// <param name="CertificateExpiresAt">When the agent's certificate expires, if its renewal is overdue.</param>
 /// <param name="SilenceOf">Asks for how long the agent of this primary has not requested its write lease.</param>
 /// <param name="IsDiskFull">The agent cannot write to its state directory.</param>
+/// <param name="IsWatchdogBroken">The agent cannot use the hardware watchdog that is configured.</param>
 internal sealed record AgentBody(
     string? Engine,
     string? Address,
@@ -106,7 +107,8 @@ internal sealed record AgentBody(
     string? IdentityProblem = null,
     DateTimeOffset? CertificateExpiresAt = null,
     string? SilenceOf = null,
-    bool? IsDiskFull = null
+    bool? IsDiskFull = null,
+    bool? IsWatchdogBroken = null
 );
 
 /// <summary>An agent's request for its server's write lease.</summary>

@@ -110,6 +110,7 @@ internal sealed class AgentEndpoints(
             UnreachedWitnesses = string.Join(' ', body.Lease?.Unreached ?? []),
             CertificateExpiresAt = body.CertificateExpiresAt,
             IsDiskFull = body.IsDiskFull ?? false,
+            IsWatchdogBroken = body.IsWatchdogBroken ?? false,
         };
         HostAuthenticator.EnsureOwn(context, report);
         var answer = body.IdentityProblem is { Length: > 0 } problem
