@@ -16,6 +16,7 @@ public sealed class SampleFileTests : IDisposable
         _folder.Environment["HAM4DB_REPLICATION_PASSWORD"] = "two";
         var loaded = _folder.Load(Find("ham4db.conf.sample.json"));
         Assert.DoesNotContain(loaded.Notes, note => note.Level != ConfigurationNoteLevel.Information);
+        Assert.False(loaded.Options.IsRecoveryPeriodBlockSet);
         Assert.Equal(("ham4db", "one"), (loaded.Options.MySQLTopologyUser, loaded.Options.MySQLTopologyPassword));
     }
 

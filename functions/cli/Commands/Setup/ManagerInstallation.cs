@@ -23,6 +23,7 @@ internal static class ManagerInstallation
 
     private const string VariablesFile = "/etc/ham4db/ham4db.env";
     private const string Sample = "/usr/share/ham4db/ham4db.conf.json";
+    private const string LineOfEarlierSample = "  \"RecoveryPeriodBlockSeconds\": 3600,\n";
     private const string Owner = $"root:{Account}";
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
@@ -61,7 +62,7 @@ internal static class ManagerInstallation
     /// <summary>Whether an operator has written the configuration, which is then never replaced.</summary>
     public static async Task<bool> IsConfiguredByHandAsync() =>
         await SystemSetup.ReadAsync(ConfigurationFile) is { } text
-        && text != await SystemSetup.ReadAsync(Sample)
+        && text.Replace(LineOfEarlierSample, "", StringComparison.Ordinal) != await SystemSetup.ReadAsync(Sample)
         && !text.Contains(AuthorityFolder, StringComparison.Ordinal);
 
     public static Authority LoadAuthority()
