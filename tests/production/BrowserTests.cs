@@ -9,12 +9,12 @@ public sealed class BrowserTests(Supplies supplies)
     private const int PatienceMilliseconds = 300_000;
 
     [LongFact]
-    public async Task The_web_UI_creates_a_cluster_and_protects_it_again()
+    public async Task The_web_UI_creates_a_cluster_protects_it_again_and_adds_a_host()
     {
         await using var lab = new Lab(supplies, "mariadb");
         using var shop = new Shop(lab);
         using var work = new TemporaryFolder();
-        await lab.AddAsync(["m1", .. shop.Servers]);
+        await lab.AddAsync(["m1", "db4", .. shop.Servers]);
         await shop.RunAsync("m1", "ham4db init");
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await LaunchAsync(playwright, lab, work.Path);
@@ -39,6 +39,24 @@ public sealed class BrowserTests(Supplies supplies)
 
         await Button(page, "Protected").WaitForAsync();
         Assert.EndsWith("Protected.", await shop.RunAsync("m1", "ham4db check shop"), StringComparison.Ordinal);
+
+        await shop.RunAsync("m1", "ham4db place db1 db2 db3 --site east");
+        await shop.RunAsync("db4", join);
+        await AddHostAsync(page, "db4");
+
+        using var sites = JsonDocument.Parse(await shop.RunAsync("m1", "ham4db site list shop --json"));
+        var site = Assert.Single(sites.RootElement.GetProperty("sites").EnumerateArray());
+        Assert.Equal(4, site.GetProperty("servers").GetArrayLength());
+    }
+
+    private static async Task AddHostAsync(IPage page, string host)
+    {
+        await page.GotoAsync(page.Url.Split('?')[0]);
+        await ClickAsync(page, "Actions");
+        await page.GetByRole(AriaRole.Menuitem, new() { Name = "Add or rebuild" }).ClickAsync();
+        await page.GetByPlaceholder("host:port").FillAsync(host);
+        await page.GetByLabel($"Replace the data on {host}").WaitForAsync();
+        await ConfirmAsync(page, "Add hosts to shop", preview: "Show the plan");
     }
 
     private static async Task<IBrowser> LaunchAsync(IPlaywright playwright, Lab lab, string directory)
@@ -75,9 +93,9 @@ public sealed class BrowserTests(Supplies supplies)
         return page;
     }
 
-    private static async Task ConfirmAsync(IPage page, string title)
+    private static async Task ConfirmAsync(IPage page, string title, string preview = "Preview")
     {
-        await ClickAsync(page, "Preview");
+        await ClickAsync(page, preview);
         await ClickAsync(page, title);
         var ended = page.Locator("[data-setup-state=succeeded], [data-setup-state=failed]");
         Assert.Contains("Done.", await ended.InnerTextAsync(), StringComparison.Ordinal);

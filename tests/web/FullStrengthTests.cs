@@ -26,6 +26,7 @@ public sealed class FullStrengthTests(Chromium chromium)
         await RunAsync(lab, dialog, "Save lost transactions", 0);
         var export = Assert.Single(Directory.GetDirectories(Path.Combine(lab.Folder(0), "agent", "exports")));
         await Assertions.Expect(dialog).ToContainTextAsync(export);
+        await AssertRestoreIsRefusedAsync(dialog);
         await RunAsync(lab, dialog, "Rebuild a member", 0);
         await RunAsync(lab, dialog, "Add a replica", RebuildLab.Spare);
 
@@ -48,6 +49,16 @@ public sealed class FullStrengthTests(Chromium chromium)
         }
     }
 
+    // These agents have no restore command.
+    private static async Task AssertRestoreIsRefusedAsync(ILocator dialog)
+    {
+        await dialog.GetByLabel("Task").SelectOptionAsync("Rebuild a member");
+        await dialog.GetByLabel("Restore a backup").CheckAsync();
+        await dialog.GetByText("Show the plan").ClickAsync();
+        await Assertions.Expect(dialog).ToContainTextAsync("Set Database:RestoreCommand");
+        await dialog.GetByLabel("Restore a backup").UncheckAsync();
+    }
+
     private static async Task RunAsync(RebuildLab lab, ILocator dialog, string task, int server)
     {
         var start = dialog.GetByRole(AriaRole.Button, new() { Name = "Start", Exact = true });
@@ -55,7 +66,7 @@ public sealed class FullStrengthTests(Chromium chromium)
         await dialog.GetByPlaceholder("host:port").FillAsync(lab.Address(server));
         await dialog.GetByText("Show the plan").ClickAsync();
         await start.WaitForAsync();
-        foreach (var confirmation in await dialog.GetByRole(AriaRole.Checkbox).AllAsync())
+        foreach (var confirmation in await dialog.GetByLabel("Replace the data").AllAsync())
         {
             await confirmation.CheckAsync();
         }

@@ -29,6 +29,7 @@ internal static class RebuildTransitions
         var dropped = state.Rebuilds.Where(other => other.Phase == RebuildPhase.Ended).Skip(KeptEnded);
         return state with
         {
+            Desired = PlaceNewcomer(state, rebuild),
             Rebuilds = [rebuild, .. state.Rebuilds.Except(dropped)],
             Demoted =
             [
@@ -59,5 +60,23 @@ internal static class RebuildTransitions
         {
             Rebuilds = [.. state.Rebuilds.Select(stored => stored.Uid == rebuild.Uid ? changed : stored)],
         };
+    }
+
+    // It would otherwise be at the first site, which may be a standby site by now, or have another name.
+    private static DesiredState PlaceNewcomer(ClusterState state, RebuildRecord rebuild)
+    {
+        var (desired, key) = (state.Desired, rebuild.Request.Instance);
+        if (
+            desired.Placement is not { } placement
+            || rebuild.Request.Mode is not (RebuildMode.Add or RebuildMode.Attach)
+            || desired.Find(key) is not null
+            || placement.Servers.Any(server => server.Key == key)
+        )
+        {
+            return desired;
+        }
+
+        var entry = new ServerPlacement(key) { Site = state.FindSite(rebuild.Primary) };
+        return desired with { Revision = desired.Revision + 1, Placement = placement.With(entry) };
     }
 }

@@ -5,7 +5,7 @@ import { dryRun } from '../api/client';
 import { keyText } from '../api/key';
 import { paths } from '../api/paths';
 import { useRebuilds } from '../api/queries';
-import type { RebuildAnswer, RebuildRecord } from '../api/types';
+import type { ClusterSummary, RebuildAnswer, RebuildRecord } from '../api/types';
 import { ActionButton } from '../common/ActionButton';
 import { Copyable } from '../common/Copyable';
 import { Dialog } from '../common/Dialog';
@@ -15,30 +15,41 @@ import { Name } from '../common/Name';
 import { Said } from '../common/Said';
 import { useChange } from '../common/useChange';
 import { useT } from '../i18n/I18n';
+import { AddHost } from '../setup/AddHost';
+import { useHosts } from '../setup/queries';
 
 const modes = ['add', 'attach', 'rebuild', 'export'] as const;
 
 /** Adds or rebuilds a replica, and shows the cluster's rebuilds. */
-export function RebuildDialog({ clusterId, member, onClose }: { clusterId: string; member?: string; onClose: () => void }) {
+export function RebuildDialog({ cluster: { clusterId, alias }, member, onClose }: { cluster: ClusterSummary; member?: string; onClose: () => void }) {
   const t = useT();
   const rebuilds = useRebuilds(clusterId);
   const [mode, setMode] = useState(member ? 'rebuild' : 'add');
   const [instance, setInstance] = useState(member ?? '');
+  const [wantsBackup, setWantsBackup] = useState(false);
+  const hosts = useHosts().data?.hosts ?? [];
+  const joined = hosts.find(({ kind, name, port }) => kind === 'database' && [name, `${name}:${port}`].includes(instance.toLowerCase()));
+  const copies = mode === 'add' || mode === 'rebuild';
+  const fromBackup = copies && wantsBackup;
+  const request = `${mode} ${instance} ${fromBackup}`;
   const path = paths.cluster(clusterId, '/rebuilds');
   return (
     <Dialog size="lg" title={t('rebuild.title')} onClose={onClose}>
       <Stack>
         <NativeSelect label={t('rebuild.mode')} data={modes.map((value) => ({ value, label: t(`rebuild.mode.${value}`) }))} value={mode} onChange={(e) => setMode(e.currentTarget.value)} />
         <TextInput label={t('rebuild.server')} placeholder="host:port" value={instance} onChange={(e) => setInstance(e.currentTarget.value)} />
+        {copies && <Checkbox label={t('rebuild.fromBackup')} checked={wantsBackup} onChange={(e) => setWantsBackup(e.currentTarget.checked)} />}
         {/* The key drops a plan and a confirmation that were meant for another request. */}
-        <Request key={`${mode} ${instance}`} path={path} body={{ instance, mode }} />
+        {mode === 'add' && joined
+          ? <AddHost key={request} name={alias} host={joined.name} fromBackup={fromBackup} onStarted={onClose} />
+          : <Request key={request} path={path} body={{ instance, mode, fromBackup }} />}
         <Loaded query={rebuilds}>{(all) => all.map((rebuild) => <Rebuild key={rebuild.uid} path={path} rebuild={rebuild} />)}</Loaded>
       </Stack>
     </Dialog>
   );
 }
 
-function Request({ path, body }: { path: string; body: { instance: string; mode: string } }) {
+function Request({ path, body }: { path: string; body: { instance: string; mode: string; fromBackup: boolean } }) {
   const t = useT();
   const [confirm, setConfirm] = useState(false);
   const preview = useMutation({ mutationFn: () => dryRun<RebuildAnswer>(path, body), onMutate: () => setConfirm(false) });

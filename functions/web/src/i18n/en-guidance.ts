@@ -36,6 +36,7 @@ export const guidance = {
   'rebuild.plan': 'Show the plan',
   'rebuild.start': 'Start',
   'rebuild.commands': 'Check the paths, and run this as a script on the host:',
+  'rebuild.fromBackup': 'Restore a backup instead of making a copy',
   'rebuild.confirm': 'Replace the data on {server}',
   'rebuild.unconfirmed': 'Confirm the replacement of the data first.',
   'rebuild.failed': 'Failed',

@@ -37,6 +37,7 @@ export const guidanceZhCN: Record<keyof typeof guidance, string> = {
   'rebuild.plan': '查看计划',
   'rebuild.start': '开始',
   'rebuild.commands': '请核对路径，然后在该主机上以脚本方式运行：',
+  'rebuild.fromBackup': '从备份恢复，而不是复制数据',
   'rebuild.confirm': '替换 {server} 上的数据',
   'rebuild.unconfirmed': '请先确认替换数据。',
   'rebuild.failed': '失败',

@@ -54,7 +54,7 @@ export function InstanceActions({ cluster, instance, onMove }: { cluster: Cluste
           <ActionButton key={name} role="operator" variant="default" refusal={why(name)} onClick={() => setAction(name)}>{t(`action.${name}`)}</ActionButton>
         ))}
       </Group>
-      {rebuilds && <RebuildDialog clusterId={cluster.clusterId} member={keyText(instance.key)} onClose={() => setRebuilds(false)} />}
+      {rebuilds && <RebuildDialog cluster={cluster} member={keyText(instance.key)} onClose={() => setRebuilds(false)} />}
       {action && <ActionDialog action={action} instance={instance} onClose={() => setAction(null)} />}
     </section>
   );

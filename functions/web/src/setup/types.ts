@@ -33,6 +33,9 @@ export interface SetupBody {
   action: SetupAction;
   hosts?: string[];
   whenTooFew?: WhenTooFew;
+  /** The data of the hosts that are added may be replaced. */
+  confirm?: boolean;
+  fromBackup?: boolean;
 }
 
 export interface SetupView {

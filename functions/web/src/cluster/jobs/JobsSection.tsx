@@ -1,3 +1,4 @@
+import { keyText } from '../../api/key';
 import { paths } from '../../api/paths';
 import { useJobs } from '../../api/queries';
 import type { ClusterDetail, JobView } from '../../api/types';
@@ -24,9 +25,10 @@ export function JobsSection({ detail: { cluster } }: { detail: ClusterDetail }) 
 function Job({ job }: { job: JobView }) {
   const { t, say, clock } = useI18n();
   const cancel = useChange();
+  const target = job.to ? `${t('jobs.to')}: ${keyText(job.to)}` : '';
   const path = paths.cluster(job.clusterId, `/jobs/${job.uid}/cancel`);
   return (
-    <Entry name={t(`jobs.kind.${job.kind}`)} state={t(`jobs.state.${job.state}`)} color={colors[job.state]} lines={[`${clock(job.at)} · ${job.actor}`, say(job.message)]}>
+    <Entry name={t(`jobs.kind.${job.kind}`)} state={t(`jobs.state.${job.state}`)} color={colors[job.state]} lines={[`${clock(job.at)} · ${job.actor}`, target, say(job.message)]}>
       <ErrorNotice error={cancel.error} />
       {job.state === 'scheduled' && <ActionButton role="operator" variant="default" mt={4} onClick={() => cancel.mutate({ path, body: {} })}>{t('cancel')}</ActionButton>}
     </Entry>

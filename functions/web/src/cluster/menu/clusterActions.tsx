@@ -35,7 +35,7 @@ export interface ClusterAction {
 export const clusterActions: ClusterAction[] = [
   { name: 'switchover', label: 'menu.switchover', group: 'operate', page: switchoverPage },
   { name: 'rolling-restart', label: 'menu.rollingRestart', group: 'operate', role: 'operator', dialog: ({ cluster }, onClose) => <RollingRestartDialog clusterId={cluster.clusterId} onClose={onClose} /> },
-  { name: 'rebuild', label: 'menu.rebuild', group: 'operate', dialog: ({ cluster }, onClose) => <RebuildDialog clusterId={cluster.clusterId} onClose={onClose} /> },
+  { name: 'rebuild', label: 'menu.rebuild', group: 'operate', dialog: ({ cluster }, onClose) => <RebuildDialog cluster={cluster} onClose={onClose} /> },
   { name: 'drill', label: 'menu.drill', group: 'operate', role: 'operator', dialog: ({ cluster }, onClose) => <DrillDialog cluster={cluster} onClose={onClose} /> },
   { name: 'schedule', label: 'menu.schedule', group: 'operate', role: 'operator', dialog: (detail, onClose) => <ScheduleDialog detail={detail} onClose={onClose} /> },
   { name: 'switch-site', label: 'menu.switchSite', group: 'operate', role: 'operator', isOffered: hasStandbySite, dialog: (detail, onClose) => <SiteDialog detail={detail} verb="switch" onClose={onClose} /> },
