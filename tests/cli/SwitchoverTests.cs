@@ -20,4 +20,24 @@ public sealed class SwitchoverTests
         Assert.Equal(isOperation, api.Bodies.Any(body => body.Contains("\"switchover\"", StringComparison.Ordinal)));
         Assert.DoesNotContain(api.Asked, path => path.Contains("takeover", StringComparison.Ordinal));
     }
+
+    [Theory, InlineData(true, 11), InlineData(false, 1)]
+    public async Task A_site_promotion_of_several_clusters_fails_only_if_one_was_not_promoted(
+        bool promotesBoth,
+        int code
+    )
+    {
+        const string Sites = """{"acrossZones":false,"sites":[]}""";
+        const string Degraded =
+            """{"recovery":{"uid":"r","failed":{"host":"db1","port":1},"successor":{"host":"dr1","port":1},"result":"degraded"},"durationMilliseconds":1,"steps":[]}""";
+        await using var api = await FakeApi.StartAsync("/api/v2/clusters/shop/sites", Sites);
+        api.Add("/api/v2/clusters/billing/sites", Sites);
+        api.Add("/api/v2/clusters/billing/promote-site", Degraded);
+        api.Add("/api/v2/clusters/shop/promote-site", promotesBoth ? Degraded : "{}", promotesBoth ? 200 : 422);
+
+        var run = await CliRun.AskAsync(api.Address, "site", "promote", "dr", "shop", "billing", "--confirm");
+
+        Assert.Equal(code, run.ExitCode);
+        Assert.Contains("billing: The cluster is degraded.", run.Error, StringComparison.Ordinal);
+    }
 }

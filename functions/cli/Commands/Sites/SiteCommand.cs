@@ -150,8 +150,10 @@ internal static class SiteCommand
 
         if (failures.Count > 0)
         {
+            // A disaster leaves every cluster degraded, and a script must be able to tell that from a failure.
+            var codes = failures.Select(one => one.Failure.ExitCode).Distinct().ToList();
             throw new CliException(
-                ExitCodes.Failed,
+                codes is [ExitCodes.Degraded] ? ExitCodes.Degraded : ExitCodes.Failed,
                 string.Join('\n', failures.Select(one => $"{one.Cluster}: {one.Failure.Message}"))
             );
         }
