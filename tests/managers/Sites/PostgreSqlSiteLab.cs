@@ -41,7 +41,6 @@ internal sealed class PostgreSqlSiteLab : SiteLab
             ],
             Token
         );
-        // Autovacuum commits transactions of its own.
         var table = await _topology
             .Nodes[successor]
             .QueryAsync<string>("SELECT pg_relation_filenode('writes')::text", Token);
@@ -76,7 +75,9 @@ internal sealed class PostgreSqlSiteLab : SiteLab
                 Layout = layout,
                 Hosts = hosts,
                 SynchronousStandbyNames = $"ANY 1 ({names})",
-                ExtraSettings = ["fsync = on"],
+
+                // Autovacuum commits transactions of its own, which would count as lost.
+                ExtraSettings = ["fsync = on", "autovacuum = off"],
             },
             Token
         );

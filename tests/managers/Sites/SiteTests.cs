@@ -10,8 +10,9 @@ public sealed class SiteTests
     [Theory, LongData("mariadb"), LongData("postgresql")]
     public async Task Losing_the_zone_of_the_primary_loses_no_row(string engine)
     {
-        await using var lab = await SiteLab.StartAsync(engine, far: 0);
-        await lab.Manager.RunAsync("place", lab.Address(3), "--priority", "5");
+        await using var lab = await SiteLab.StartAsync(engine, far: 3);
+        await lab.AwaitLeaderAsync(SiteLab.StandbySite, primary: 0);
+        await lab.Manager.RunAsync("place", lab.Address(2), "--promote", "never");
 
         // The other zones fall behind, which would cost rows if the primary's neighbor could acknowledge.
         await lab.Network.CutFromManagerAsync(0, Token);
@@ -21,9 +22,12 @@ public sealed class SiteTests
         await lab.PowerOffAsync(0, 1);
 
         var primary = await lab.AwaitWritesAsync();
-        Assert.InRange(primary, 2, 3);
+        Assert.Equal(3, primary);
         await lab.PowerOnAsync(0, 1);
-        await lab.AwaitAcknowledgersAsync(primary, 0, 1, primary == 2 ? 3 : 2);
+        await lab.AwaitAcknowledgersAsync(primary, 0, 1, 2);
+        await lab.AwaitLeaderAsync(SiteLab.StandbySite, primary);
+        await lab.Manager.RunAsync("place", lab.Address(2), "--acknowledge", "never");
+        await lab.AwaitAcknowledgersAsync(primary, 0, 1);
         await lab.Writer.StopAsync();
         Assert.Empty(await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token));
     }
@@ -94,10 +98,44 @@ public sealed class SiteTests
         await lab.AwaitHealthAsync();
         Assert.Equal(lost.Count, await lab.CountExportedRowsAsync(0, primary));
         Assert.Contains(
-            engine == "mariadb" ? $"{lost.Count} transactions lost: found on" : "lost: found on",
+            $"{lost.Count} transactions lost: found on",
             $"{await lab.Manager.TryGetAsync("api/v2/recoveries")}",
             StringComparison.Ordinal
         );
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_disaster_under_writes_is_counted_exactly_when_the_site_returns(string engine)
+    {
+        await using var lab = await SiteLab.StartAsync(engine, far: 3);
+        var leader = await lab.AwaitLeaderAsync(SiteLab.StandbySite, primary: 0);
+        await lab.AwaitHealthAsync();
+        await lab.Network.CutAsync(0, leader, Token);
+        await lab.AwaitWritesAsync();
+        await lab.PowerOffAsync(SiteLab.MainSite);
+
+        await Assert.ThrowsAsync<TopologyException>(() =>
+            lab.Manager.RunAsync("site", "promote", "dr", lab.Name, "--confirm")
+        );
+        var primary = await lab.AwaitWritesAsync();
+        var promotion = (await lab.Manager.TryGetAsync("api/v2/recoveries"))!
+            .Value.EnumerateArray()
+            .Single(HasSucceeded);
+        await lab.Manager.RunAsync("ack", $"{promotion.GetProperty("uid")}", "--comment", "seen");
+        await lab.PowerOnAsync(SiteLab.MainSite);
+        await lab.AwaitLeaderAsync(SiteLab.MainSite, primary);
+        await lab.AwaitHealthAsync();
+        await lab.Writer.StopAsync();
+
+        var lost = await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token);
+        var exported = await lab.CountExportedRowsAsync(0, primary);
+        Assert.InRange(lost.Count, 19, int.MaxValue);
+
+        // The writer may have been waiting for one more commit when the power failed.
+        Assert.InRange(exported, lost.Count, lost.Count + 1);
+        var report = await lab.Manager.TryGetAsync($"api/v2/recoveries/{promotion.GetProperty("uid")}");
+        var loss = report!.Value.GetProperty("recovery").GetProperty("plan").GetProperty("loss");
+        Assert.Equal($"{exported} transactions", loss.GetProperty("correction").GetString());
     }
 
     [Theory, LongData("mariadb")]
