@@ -84,9 +84,14 @@ public sealed record InterruptedPromotion(
             return PromotionCourse.Wait;
         }
 
+        if (promoted.Count > 0 && Silent?.FindProof() is not null)
+        {
+            return PromotionCourse.Complete;
+        }
+
         if (silent.Any(key => !IsStarved(key) && !(key == Plan.Candidate && Silent?.HasCommittedNothing() == true)))
         {
-            return Silent?.FindProof() is null ? PromotionCourse.Wait : PromotionCourse.Complete;
+            return PromotionCourse.Wait;
         }
 
         var candidate = responding.Find(member => member.Key == Plan.Candidate && promoted.Contains(member.Key));

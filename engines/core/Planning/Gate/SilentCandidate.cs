@@ -35,7 +35,7 @@ public sealed record SilentCandidate(ClusterTopology Topology, RecoveryPlan Plan
 
     private ClusterMember Old => Topology.Members[Plan.OldPrimary];
 
-    /// <summary>The silent candidate of a plan; null if it responds, or if its replicas prove nothing.</summary>
+    /// <summary>The silent candidate of a plan; null if it speaks for itself, or if its replicas prove nothing.</summary>
     public static SilentCandidate? Find(
         ClusterTopology topology,
         RecoveryPlan plan,
@@ -43,8 +43,11 @@ public sealed record SilentCandidate(ClusterTopology Topology, RecoveryPlan Plan
         bool reportsSuspension
     ) =>
         plan is { UsesSemiSync: true, Candidate: { Engine: not DatabaseEngine.OpenGauss } key }
-        && topology.Members.GetValueOrDefault(key)
-            is { IsLastCheckValid: false, IsLastCheckPartial: false, IsUnseen: false }
+        && topology.Members.GetValueOrDefault(key) is { } candidate
+        && (
+            candidate is { IsLastCheckValid: false, IsLastCheckPartial: false, IsUnseen: false }
+            || WasRestored(topology, candidate, plan)
+        )
         && topology.Members.GetValueOrDefault(plan.OldPrimary) is { HoldsProtectedTerm: true } old
         && plan.FindPlannedSet().Length > 0
             ? new(topology, plan, beganAt)
@@ -85,6 +88,14 @@ public sealed record SilentCandidate(ClusterTopology Topology, RecoveryPlan Plan
             || HeldBy(replica.Snapshot) is WalSet
             || HeldBy(Old.Snapshot)?.Contains(HeldBy(replica.Snapshot)!) == true;
     }
+
+    // A backup from before its promotion says no more about that than silence does.
+    private static bool WasRestored(ClusterTopology topology, ClusterMember candidate, RecoveryPlan plan) =>
+        candidate is { IsLastCheckValid: true, Snapshot: { IsReplica: true, IsReadOnly: true } }
+        && plan.HasRestarted(candidate.Snapshot)
+        && topology
+            .ReplicasOf(candidate.Key)
+            .Any(replica => OlderState.HasForgottenPromotion(candidate.Snapshot, replica.Snapshot));
 
     private static GtidSet? HeldBy(InstanceSnapshot server) => InstanceTransactions.Of(server, errant: null).Held;
 
