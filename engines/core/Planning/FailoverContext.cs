@@ -84,7 +84,8 @@ sealed class FailoverContext
 
     /// <summary>Whether a standby cannot become a primary, because the old one came back without what it has.</summary>
     public bool IsOverwritten(ClusterMember member) =>
-        Policy.Overwritten.Contains(member.Key) || (_isOldOutdated && OlderState.IsOverwritten(member.Snapshot));
+        Policy.Overwritten.Contains(member.Key)
+        || (_isOldOutdated && (OlderState.IsOverwritten(member.Snapshot) || HasOnlyNewCommits(member)));
 
     /// <summary>Replicas that need another source: those of the old primary, those whose own source is lost too, and those at a site that becomes active.</summary>
     public IReadOnlyList<ClusterMember> Orphans =>
@@ -172,4 +173,10 @@ sealed class FailoverContext
         || sibling.Snapshot.Replication is { Applier: ReplicationThreadState.Running, DelaySeconds: 0 }
             ? TransactionsOf(sibling).Held
             : TransactionsOf(sibling).Executed;
+
+    // An earlier failover may have stopped its receiver. Its position would then hide that it lacks what the others have.
+    bool HasOnlyNewCommits(ClusterMember standby) =>
+        !Old.Snapshot.IsSuperReadOnly
+        && standby.Snapshot.XidMark?.At > Old.Snapshot.XidMark?.At
+        && Tree.Any(other => OlderState.LacksWhatHas(Old.Snapshot, other.Snapshot));
 }

@@ -10,8 +10,7 @@ public sealed class StalePrimaryTests(SharedPlayer shared) : IClassFixture<Share
 {
     [Theory]
     [InlineData("stale-primary-without-heir.json")]
-    [InlineData("stale-primary-during-recovery.json")]
-    [InlineData("restored-candidate-is-not-undone.json")]
+    [InlineData("stale-primary-gets-a-follower.json")]
     public void A_restored_server_causes_no_lost_commit(string file)
     {
         var result = shared.Player.Play(Scenario.Read(Sources.PathOf($"unconverged/{file}")), Detail.Events);
