@@ -80,6 +80,7 @@ internal sealed partial class HardwareWatchdog(AgentOptions options, ILogger log
         using var device = Open();
         _device = null;
         _seconds = 0;
+        _isTooSlow = false;
         device.Write("V"u8);
         _mayBeArmed = false;
     }

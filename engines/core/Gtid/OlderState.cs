@@ -10,6 +10,7 @@ public static class OlderState
 {
     // A server that was shut down in order starts where the record of that begins, and its standbys have the record.
     const ulong ShutdownRecord = 200;
+    const ulong WalPage = 8192;
     const string XidPrefix = "xid ";
 
     /// <summary>What a server wrote itself in an earlier life and lacks now.</summary>
@@ -243,14 +244,15 @@ public static class OlderState
         && TimelineOf(standby) == TimelineOf(primary.Snapshot);
 
     // A fenced primary starts in recovery and writes nothing, so the end of its WAL is all that it came back with.
-    // Unlike a start position, that includes the record of a shutdown.
+    // Unlike a start position, that includes the record of a shutdown. Received WAL can end in a partial record at the
+    // end of a page.
     static bool HasMoreThanFenced(InstanceSnapshot primary, InstanceSnapshot standby) =>
         primary is { Key.Engine: DatabaseEngine.PostgreSql, Replication: null, IsSuperReadOnly: true }
         && GtidSet.TryParse(primary.GtidKind, primary.ExecutedGtidSet, out var held)
         && GtidSet.TryParse(standby.GtidKind, standby.Replication?.RetrievedGtidSet ?? "", out var retrieved)
         && (held, retrieved) is (WalSet { End: > 0 } own, WalSet received)
         && received.Timeline == own.Timeline
-        && received.End > own.End;
+        && received.End > own.End + (received.End % WalPage == 0 ? ShutdownRecord : 0);
 
     // Uptimes come in whole seconds.
     static bool MayHaveStartedBefore(InstanceSnapshot standby, InstanceSnapshot primary) =>

@@ -24,6 +24,9 @@ public sealed record RecoveryPolicy
     /// <summary>The old primary kept running long after its last probe, which therefore proves nothing.</summary>
     public bool OldPrimaryRanUnseen { get; init; }
 
+    /// <summary>The old primary has restarted as a replica, and its snapshot is from before that.</summary>
+    public bool IsOldPrimaryReverted { get; init; }
+
     /// <summary>The new primary must be in the old one's data centre.</summary>
     public bool PreventCrossDataCenter { get; init; }
 

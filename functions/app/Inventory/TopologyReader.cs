@@ -217,6 +217,7 @@ public sealed class TopologyReader(
                 LastChecked = now,
                 LastCheckError = outcome.Failure.Message,
                 IsKnownDown = outcome.Failure.IsDown,
+                CommitWait = member.IsSilent && outcome.Failure.IsPartial ? MeasureSilence(member) : member.CommitWait,
 
                 RefusesConnections = outcome.Failure.IsRefusedByServer(),
                 DownSince = outcome.Failure.IsRefusedByServer() ? member.DownSince ?? now : null,
@@ -266,14 +267,18 @@ public sealed class TopologyReader(
         {
             null => TimeSpan.Zero,
             var commit when commit == before.Snapshot.SemiSync.WaitingCommit => before.CommitWait
-                + MeasureSilence(before)
                 + (now - before.LastChecked),
             _ => MeasureSilence(before),
         };
 
-    // On MariaDB, a probe behind that commit is answered only in part.
+    // On MariaDB, the first probe behind that commit is answered only in part.
     private static TimeSpan MeasureSilence(ClusterMember before) =>
-        before.IsSilent || before.IsLastCheckPartial ? before.LastChecked - before.Snapshot.SeenAt : TimeSpan.Zero;
+        before switch
+        {
+            { IsLastCheckPartial: true } => before.CommitWait,
+            { IsSilent: true } => before.CommitWait + (before.LastChecked - before.Snapshot.SeenAt),
+            _ => TimeSpan.Zero,
+        };
 
     // Further commits may still enter MySQL's binary log while all of them wait; none of them counts as executed.
     private static bool StandsStill(InstanceSnapshot before, InstanceSnapshot now) =>

@@ -26,6 +26,7 @@ public sealed class SiteTests
         await lab.PowerOnAsync(0, 1);
         await lab.AwaitAcknowledgersAsync(primary, 0, 1, 2);
         await lab.AwaitLeaderAsync(SiteLab.StandbySite, primary);
+        await lab.AwaitHealthAsync();
         await lab.Manager.RunAsync("place", lab.Address(2), "--acknowledge", "never");
         await lab.AwaitAcknowledgersAsync(primary, 0, 1);
         await lab.Writer.StopAsync();

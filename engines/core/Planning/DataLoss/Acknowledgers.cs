@@ -106,7 +106,9 @@ sealed class Acknowledgers
 
     // Whatever its earlier process has acknowledged is in the primary's snapshot, so a loss of that would be known.
     bool WasDownAtLastCheck(ClusterMember member) =>
-        !_old.IsUnseen && member.WasDownSince <= _primary.SeenAt && !IsListed(member);
+        _old is { IsUnseen: false, Key.Engine: DatabaseEngine.MySql }
+        && member.WasDownSince <= _primary.SeenAt
+        && !IsListed(member);
 
     // A restart turns the replica side on again, which says nothing about the process that may have lost its relay log.
     bool WasExcluded(ClusterMember member) =>

@@ -104,7 +104,7 @@ static class LossEstimate
         var hasForgotten =
             context.IsOldProtectedAndStale
             || (waits ? old.LostAtRestart.Length > 0 : old is { HoldsProtectedTerm: true, RestartedReadOnly: true });
-        if (hasForgotten && FindAbsent(context) is [var absent, ..])
+        if (hasForgotten && !context.Policy.IsOldPrimaryReverted && FindAbsent(context) is [var absent, ..])
         {
             return $"{absent}, which may hold the only copy of a commit of {old.Key}, cannot be reached";
         }

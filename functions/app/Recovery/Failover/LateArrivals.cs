@@ -1,5 +1,6 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.State.Recovery;
 
@@ -55,11 +56,22 @@ public sealed class LateArrivals(RecoveryTimeline timeline)
         return input with { Plan = input.Plan with { Steps = [.. steps] } };
     }
 
-    /// <summary>Why a replica is left to its rejoin, because its receiver has run since the plan; null if it can move.</summary>
-    internal static string? WhyNotMove(InstanceSnapshot replica, RecoveryPlan plan)
+    /// <summary>Why a replica is left to its rejoin, because it has reconnected since the plan; null if it can move.</summary>
+    internal static async Task<string?> WhyNotMoveAsync(
+        IUncheckedSession session,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    )
     {
+        // Commits wait for this move, and a probe runs the user's own queries.
+        if (await session.ReadReceiverProgressAsync(cancellationToken) is null)
+        {
+            return null;
+        }
+
+        var replica = await session.ProbeAsync(cancellationToken);
         var isAhead =
-            replica.Replication is { Receiver: not ReplicationThreadState.Stopped } channel
+            replica.Replication is { } channel
             && channel.Source == plan.OldPrimary
             && GtidSet.TryParse(replica.GtidKind, plan.FindPlannedSet(), out var planned)
             && GtidSet.TryParse(replica.GtidKind, channel.RetrievedGtidSet, out var received)

@@ -119,12 +119,17 @@ public sealed class RejoinOldPrimary(
                 };
             }
 
-            // Its former source can return at any moment, and send what the new primary lacks.
+            // Its former source can return at any moment, and send what the new primary lacks. A stopped applier applies
+            // none of it, and MariaDB would discard its relay log once both threads had stopped.
             if (
                 found
                     is {
                         Key.Engine: DatabaseEngine.MySql,
-                        Replication: { Receiver: not ReplicationThreadState.Stopped } channel
+                        Replication:
+                        {
+                            Receiver: not ReplicationThreadState.Stopped,
+                            Applier: ReplicationThreadState.Running
+                        } channel
                     }
                 && channel.Source != primary
             )
@@ -228,6 +233,13 @@ public sealed class RejoinOldPrimary(
                 isFetching = true;
             }
 
+            if (MayHaveStaleWal(mine, theirs, demotion))
+            {
+                var problem =
+                    $"{key} is a standby but cannot follow {primary}; its server log says why. Run 'ham4db rebuild {key}'.";
+                return new RejoinReport(key, problem, errant) { AwaitsDecision = true };
+            }
+
             // Another manager may have brought it back.
             if (
                 !isFetching
@@ -271,6 +283,12 @@ public sealed class RejoinOldPrimary(
     private static bool IsStandby(InstanceSnapshot mine, DemotedInstance demotion) =>
         mine.IsReplica
         || (demotion.IsStranded && mine is { Key.Engine: DatabaseEngine.PostgreSql, IsSuperReadOnly: true });
+
+    // A restored server that has streamed from another has other WAL at the same positions. Only a failed rejoin shows that.
+    private static bool MayHaveStaleWal(InstanceSnapshot mine, InstanceSnapshot theirs, DemotedInstance demotion) =>
+        demotion is { Key.Engine: DatabaseEngine.PostgreSql, WasStale: true, Problem.Length: > 0, ApprovalUid: "" }
+        && mine.Replication is { Receiver: ReplicationThreadState.Other } channel
+        && channel.Source == theirs.Key;
 
     // Repointing is enough for a standby, unless it has diverged or an earlier rejoin left it unable to stream.
     private static bool NeedsAgent(InstanceSnapshot mine, InstanceSnapshot theirs, DemotedInstance demotion)

@@ -88,7 +88,8 @@ public sealed class ExecuteRepair(
             return await mover.MoveAsync(
                 input.Ticket,
                 step,
-                snapshot => WhyNotMoveAsync(input, step, snapshot, cancellationToken),
+                async replica =>
+                    await WhyNotMoveAsync(input, step, await replica.ProbeAsync(cancellationToken), cancellationToken),
                 mayComeLater: false,
                 cancellationToken
             );

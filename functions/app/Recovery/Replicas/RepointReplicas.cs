@@ -1,4 +1,5 @@
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
@@ -30,9 +31,9 @@ public sealed class RepointReplicas(ReplicaMover mover, LostReplicaDetacher deta
         List<(InstanceKey Replica, MoveResult Result)> moved = [];
 
         // A diverged PostgreSQL standby refuses its new source automatically.
-        Func<InstanceSnapshot, Task<string?>>? whyNotMove = plan
+        Func<IUncheckedSession, Task<string?>>? whyNotMove = plan
             is { Kind: RecoveryKind.DeadPrimary, OldPrimary.Engine: DatabaseEngine.MySql, UsesPositions: false }
-            ? replica => Task.FromResult(LateArrivals.WhyNotMove(replica, plan))
+            ? replica => LateArrivals.WhyNotMoveAsync(replica, plan, cancellationToken)
             : null;
         foreach (
             var stage in plan.Steps.Where(s => s.Kind == PlanStepKind.Repoint).GroupBy(s => s.Stage).OrderBy(g => g.Key)
