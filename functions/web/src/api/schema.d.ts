@@ -2514,6 +2514,8 @@ export interface components {
             isForced?: boolean;
             /** @description The old primary kept running long after its last probe, which therefore proves nothing. */
             oldPrimaryRanUnseen?: boolean;
+            /** @description The old primary has restarted as a replica, and its snapshot is from before that. */
+            isOldPrimaryReverted?: boolean;
             /** @description The new primary must be in the old one's data centre. */
             preventCrossDataCenter?: boolean;
             /** @description The new primary must be in the old one's region. */
