@@ -1,5 +1,6 @@
 using Ham4Db.Cli;
 using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
 
 namespace Ham4Db.EndToEnd.Tests;
@@ -62,6 +63,44 @@ public sealed class FailoverCommandTests
 
         Assert.Single(await fleet.Server(0).QueryRowsAsync("SELECT 1 FROM DUAL WHERE @@read_only", Cancelled));
         Assert.Empty(await fleet.Server(1).QueryRowsAsync("SELECT 1 FROM DUAL WHERE @@read_only", Cancelled));
+    }
+
+    [Fact]
+    public async Task A_known_loss_is_refused_until_the_operator_runs_the_command_that_the_refusal_names()
+    {
+        await using var fleet = await Fleet.StartAsync(
+            new() { Layout = new([-1, 0]), SemiSync = false },
+            options =>
+                options with
+                {
+                    InstancePollSeconds = 1,
+                    RecoverMasterClusterFilters = [],
+                    DataLossPolicy = DataLossPolicy.Require,
+                },
+            Cancelled
+        );
+        await fleet.Server(1).ExecuteAsync("STOP SLAVE IO_THREAD", Cancelled);
+        await fleet.Server(0).ExecuteAsync("CREATE DATABASE lost", Cancelled);
+        await fleet.WaitForAsync("the manager has seen the commit", async () =>
+            (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled))
+                .DistinctBy(member => member.Snapshot.ExecutedGtidSet)
+                .Count() == 2
+        );
+        fleet.Server(0).Kill();
+        await fleet.Server(1).ExecuteAsync("START SLAVE IO_THREAD", Cancelled);
+        await fleet.WaitForAsync("the primary is found dead", async () =>
+            (await RunAsync(fleet, "analysis")).Contains("DeadMaster ", StringComparison.Ordinal)
+        );
+
+        await RunAsync(fleet, $"failover {fleet.ClusterId} --force", ExitCodes.Refused);
+        var refused = Assert.Single(await fleet.Store.Recoveries.ListAsync(Cancelled).ToListAsync(Cancelled));
+        var command = $"failover {fleet.Key(0)} --accept-loss";
+        Assert.Contains($"'ham4db {command}'", refused.Errors[0], StringComparison.Ordinal);
+        await RunAsync(fleet, $"{command} --force --dry-run");
+        await RunAsync(fleet, command);
+
+        Assert.Single(await fleet.Server(1).QueryRowsAsync("SELECT 1 FROM DUAL WHERE NOT @@read_only", Cancelled));
+        Assert.Equal(LossVerdict.Known, (await fleet.StateAsync()).LastRecovery!.Plan!.Loss.Verdict);
     }
 
     private static Task<Fleet> StartAsync(int[] layout, bool semiSync = true) =>

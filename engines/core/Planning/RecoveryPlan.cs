@@ -107,4 +107,12 @@ public sealed record RecoveryPlan : StoredRecord
                 ),
             ],
         };
+
+    /// <summary>Why the plan cannot be executed; empty if it can.</summary>
+    public string ExplainBlockers()
+    {
+        var hasNoCandidate = Kind.ChangesPrimary() && Blockers.Any(blocker => blocker.Code == BlockerCode.NoCandidate);
+        var verdicts = hasNoCandidate ? Verdicts.Select(verdict => $"{verdict.Instance}: {verdict.Reason}") : [];
+        return string.Join(' ', Blockers.Select(blocker => blocker.Reason).Concat(verdicts));
+    }
 }

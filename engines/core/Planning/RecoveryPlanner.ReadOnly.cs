@@ -51,7 +51,10 @@ public static partial class RecoveryPlanner
             return Refuse(
                 plan,
                 topology,
-                new(BlockerCode.DataLoss, $"{primary} has restarted without transactions that its replicas have.")
+                new(
+                    BlockerCode.DataLoss,
+                    $"{primary} has restarted without transactions that its replicas have. To replace it, run 'ham4db failover {primary} --force'."
+                )
             );
         }
 

@@ -21,6 +21,10 @@ public sealed record RecoveryPolicy
     /// <summary>A person insists: what is only doubtful, and no known loss, does not forbid it.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>An operator has accepted a known loss too.</summary>
+    [JsonIgnore]
+    public bool AcceptsLoss { get; init; }
+
     /// <summary>The old primary kept running long after its last probe, which therefore proves nothing.</summary>
     public bool OldPrimaryRanUnseen { get; init; }
 

@@ -177,6 +177,10 @@ public static class ServiceRegistration
         services.AddSingleton<LostEventCounter>();
         services.AddSingleton<SelfFencingWait>();
         services.AddSingleton<PromotionOutcomes>();
+        services.AddSingleton<FailureCheck>();
+        services.AddSingleton<PrimaryIsolation>();
+        services.AddSingleton<FailoverPlanning>();
+        services.AddSingleton<PromotionChecks>();
         services.AddSingleton<OldPrimaryFence>();
         services.AddSingleton<OldPrimaryReturn>();
         services.AddSingleton<ReplayCheck>();

@@ -268,15 +268,16 @@ public sealed class ReplicaAttachment(
         {
             var channel = topology.Desired.ChannelFor(key);
             var tls = isNew ? account?.Tls ?? ReplicationCredentialSource.FindTls(topology) : null;
-            await session.RepointAsync(
-                topology.Primary!.Key,
-                new RepointOptions(account, Tls: tls, WasPrimary: isNew)
+            var change = new SourceChange(topology.Primary!.Key)
+            {
+                Options = new(account, Tls: tls, WasPrimary: isNew)
                 {
                     Channel = channel.Name,
                     ChannelOptions = channel.Options,
                 },
-                cancellationToken
-            );
+                StopsFirst = false,
+            };
+            await Repointing.RunAsync(session, change, cancellationToken);
         }
         if (rebuild.DelaySeconds > 0)
         {

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Planning;
+using Ham4Db.Functions.State.Inventory;
 using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery;
@@ -29,6 +30,13 @@ public sealed record PreparedRecovery(RecoveryPlan Plan, string OldPrimaryServer
 
     /// <summary>The desired state that the plan was made for, where a live primary may have taught a newer one.</summary>
     public DesiredState? Desired { get; init; }
+
+    /// <summary>The result for a plan and the probes on which it was made.</summary>
+    public static PreparedRecovery Of(RecoveryPlan plan, ClusterTopology topology, string problem)
+    {
+        var old = topology.Members.GetValueOrDefault(plan.OldPrimary);
+        return new(plan, old is null ? "" : DirectoryEntry.IdentityOf(old.Snapshot), problem);
+    }
 
     /// <inheritdoc/>
     public StepResult ToResult() => Problem.Length == 0 ? StepResult.Done : StepResult.NotDone(Problem);

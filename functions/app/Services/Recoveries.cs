@@ -24,13 +24,15 @@ internal sealed class Recoveries(
     /// <param name="candidate">Its successor; null leaves the choice to the planner.</param>
     /// <param name="caller">Who asks.</param>
     /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="acceptsLoss">The operator accepts a known loss.</param>
     /// <returns>What is to be asked for.</returns>
     /// <exception cref="OperationException">It is not to be attempted; the message says why.</exception>
     public async Task<AcceptedOperation> RecoverAsync(
         InstanceKey failed,
         InstanceKey? candidate,
         Caller caller,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        bool acceptsLoss = false
     )
     {
         var instance = await lookup.ReadInstanceAsync(failed, cancellationToken);
@@ -54,6 +56,7 @@ internal sealed class Recoveries(
             Kind = kind,
             Code = finding.Code,
             Designated = candidate,
+            AcceptsLoss = acceptsLoss,
         };
         return Wanted("recover", request);
     }
@@ -94,13 +97,15 @@ internal sealed class Recoveries(
     /// <param name="designated">The new primary; null leaves the choice to the planner.</param>
     /// <param name="caller">Who asks.</param>
     /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="acceptsLoss">The operator accepts a known loss.</param>
     /// <returns>What is to be asked for.</returns>
     /// <exception cref="OperationException">It is not to be attempted; the message says why.</exception>
     public async Task<AcceptedOperation> ForceAsync(
         ClusterRecord cluster,
         InstanceKey? designated,
         Caller caller,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        bool acceptsLoss = false
     )
     {
         var view = await reader.ReadAsync(cluster, cancellationToken);
@@ -112,6 +117,7 @@ internal sealed class Recoveries(
             Code = view.Findings.FirstOrDefault(f => f.Instance == primary)?.Code ?? AnalysisCode.NoProblem,
             Designated = designated,
             IgnoreLiveness = true,
+            AcceptsLoss = acceptsLoss,
         };
         return Wanted(designated is null ? "force-master-failover" : "force-master-takeover", request);
     }
@@ -131,13 +137,14 @@ internal sealed class Recoveries(
     {
         var request = wanted.Recovery! with { Uid = uid };
         var target = request.Designated is { } designated ? $" in favor of {designated}" : "";
+        var loss = request.AcceptsLoss ? " The operator accepts a known loss." : "";
         return runs.StartAsync(
             wanted with
             {
                 Uid = uid,
                 Recovery = request,
             },
-            $"{wanted.Kind} of {request.Primary}{target} was requested.",
+            $"{wanted.Kind} of {request.Primary}{target} was requested.{loss}",
             caller,
             () => DescribeRunningAsync(request, cancellationToken),
             cancellationToken

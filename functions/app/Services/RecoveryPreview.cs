@@ -10,7 +10,7 @@ internal static class RecoveryPreview
     /// <summary>The plan of a requested failover or repair, with the request's candidate.</summary>
     public static RecoveryPlan Of(ClusterView view, RecoveryRequest request) =>
         request.Kind is RecoveryKind.DeadPrimary
-            ? Fails(view, request.Primary, request.Designated, request.IsForced, request.Site)
+            ? Fails(view, request.Primary, request.Designated, request)
             : RecoveryPlanner.PlanRepair(
                 request.Kind,
                 view.Topology,
@@ -25,8 +25,7 @@ internal static class RecoveryPreview
         ClusterView view,
         InstanceKey failed,
         InstanceKey? candidate = null,
-        bool isForced = false,
-        string? site = null
+        RecoveryRequest? request = null
     )
     {
         if (!view.Topology.Members.TryGetValue(failed, out var member))
@@ -48,8 +47,9 @@ internal static class RecoveryPreview
         // Who is ignored and what may be lost do not depend on who answers.
         var policy = view.Rules.Recovery with
         {
-            IsForced = isForced,
-            Site = site,
+            IsForced = request is { IsForced: true },
+            AcceptsLoss = request is { AcceptsLoss: true },
+            Site = request?.Site,
             Unroutable = view.Record.Unroutable,
         };
         var isInGroup = member.Snapshot.GroupName.Length > 0 && topology.ReplicasOf(failed).Count > 0;

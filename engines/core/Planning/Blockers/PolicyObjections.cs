@@ -125,19 +125,20 @@ static class PolicyObjections
     {
         // An operator who promotes a standby site has seen the loss and accepted it.
         if (
-            candidate.Context.Policy.DataLoss != DataLossPolicy.Require
+            candidate.Context.Policy is not { DataLoss: DataLossPolicy.Require, AcceptsLoss: false }
             || candidate.Residue == 0
             || candidate.Context.ChangesSite
         )
         {
             yield break;
         }
+        var accept = $"To accept the loss, run 'ham4db failover {candidate.Context.Old.Key} --accept-loss'.";
         var holders = candidate.Context.Tree.Where(m => !m.IsLastCheckValid && Has(m)).Select(m => m.Key).ToList();
         if (candidate.MissingFromReachable?.IsEmpty == true && holders.Count > 0)
         {
             yield return new(
                 BlockerCode.UnreachableSibling,
-                $"{string.Join(", ", holders)} cannot be reached and has transactions that {candidate.Key} lacks ({candidate.MissingFromLost}): the policy allows no known loss. Bring it back, or relax the policy."
+                $"{string.Join(", ", holders)} cannot be reached and has transactions that {candidate.Key} lacks ({candidate.MissingFromLost}): the policy allows no known loss. Start the servers that are down. {accept}"
             );
         }
         else
@@ -147,7 +148,7 @@ static class PolicyObjections
                 ?? "its position is unknown";
             yield return new(
                 BlockerCode.DataLoss,
-                $"{candidate.Key} lacks known transactions ({missing}) and the policy allows no known loss. To accept the loss, set DataLossPolicy to prefer."
+                $"{candidate.Key} lacks known transactions ({missing}) and the policy allows no known loss. {accept}"
             );
         }
 
@@ -170,7 +171,7 @@ static class PolicyObjections
         {
             yield return new(
                 BlockerCode.DataLoss,
-                $"{old.Key} has never responded to Ham4Db, so its last commits are unknown, and the policy allows no loss. {PromotionGate.Override(old)}"
+                $"{old.Key} has never responded to Ham4Db, so its last commits are unknown, and the policy allows no loss. {PromotionGate.Override(old.Key)}"
             );
         }
         else if (LossEstimate.WhyUncertain(context) is { } why && !IsNothingLeftToWaitFor(context))
@@ -179,14 +180,14 @@ static class PolicyObjections
             var wait = isWaiting ? "Start the servers that are down. " : "";
             yield return new(
                 BlockerCode.UnreachableSibling,
-                $"{why}: the policy allows no loss. {wait}{PromotionGate.Override(old)}"
+                $"{why}: the policy allows no loss. {wait}{PromotionGate.Override(old.Key)}"
             );
         }
         if (candidate.FilteredBy is { } filtered)
         {
             yield return new(
                 BlockerCode.DataLoss,
-                $"{filtered} has replication filters: {candidate.Key} would lack rows of the tables that they leave out, and the policy allows no loss."
+                $"{filtered} has replication filters: {candidate.Key} would lack rows of the tables that they leave out, and the policy allows no loss. {PromotionGate.Override(old.Key)}"
             );
         }
     }

@@ -81,7 +81,7 @@ public static class PromotionGate
             return new(
                 BlockerCode.NoQuorum,
                 $"Too many replicas of {primary.Key} cannot be reached and may have another primary. "
-                    + $"Missing witnesses: {string.Join(", ", missing)}. {Override(primary)}"
+                    + $"Missing witnesses: {string.Join(", ", missing)}. {Override(primary.Key)}"
             );
         }
 
@@ -138,7 +138,7 @@ public static class PromotionGate
         primary.PredatesTerm
             ? new(
                 BlockerCode.DataLoss,
-                $"{primary.Key} has been replaced before, and its replicas may lack the commits of its successor. {Override(primary)}"
+                $"{primary.Key} has been replaced before, and its replicas may lack the commits of its successor. {Override(primary.Key)}"
             )
             : null;
 
@@ -172,7 +172,7 @@ public static class PromotionGate
             BlockerCode.NoQuorum,
             $"Only {witnesses.Confirming.Count} of {witnesses.Total} replicas confirm that {primary.Key} has failed. "
                 + "This manager may be on the minority side of a partition. "
-                + $"Missing witnesses: {string.Join(", ", witnesses.Missing)}. {Override(primary)}"
+                + $"Missing witnesses: {string.Join(", ", witnesses.Missing)}. {Override(primary.Key)}"
         );
     }
 
@@ -229,7 +229,7 @@ public static class PromotionGate
         return new(
             BlockerCode.NoQuorum,
             $"This manager cannot reach the shared store, so it needs a majority of all {members.Count} members. "
-                + $"Missing witnesses: {string.Join(", ", missing)}. {Override(primary)}"
+                + $"Missing witnesses: {string.Join(", ", missing)}. {Override(primary.Key)}"
         );
     }
 
@@ -244,7 +244,7 @@ public static class PromotionGate
         return new(
             BlockerCode.FleetOutage,
             $"More than {limit} primaries are silent at the same time (MaxSimultaneousFailovers). "
-                + $"That suggests a network failure. {Override(primary)}"
+                + $"That suggests a network failure. {Override(primary.Key)}"
         );
     }
 
@@ -265,7 +265,7 @@ public static class PromotionGate
             _ => $"{primary.Key} is silent and has {seconds:0.#} s to return.",
         };
         var fleet = outage.SilentPrimaries > 1 ? " Several primaries are silent." : "";
-        return new(BlockerCode.WithinTolerance, $"{state}{fleet} {Override(primary)}");
+        return new(BlockerCode.WithinTolerance, $"{state}{fleet} {Override(primary.Key)}");
     }
 
     private static PlanBlocker? CheckManagers(ClusterMember primary, PrimaryOutage outage, GatePolicy policy)
@@ -279,7 +279,7 @@ public static class PromotionGate
         {
             return new(
                 BlockerCode.Vetoed,
-                $"Manager {string.Join(", ", outage.ReachedBy)} still reaches {primary.Key}. {Override(primary)}"
+                $"Manager {string.Join(", ", outage.ReachedBy)} still reaches {primary.Key}. {Override(primary.Key)}"
             );
         }
 
@@ -304,7 +304,7 @@ public static class PromotionGate
         return new(
             BlockerCode.MayBeWritable,
             $"{primary.Key} cannot be fenced and may still acknowledge writes without its replicas. "
-                + $"DataLossPolicy is require. {Override(primary)}"
+                + $"DataLossPolicy is require. {Override(primary.Key)}"
         );
     }
 
@@ -323,7 +323,7 @@ public static class PromotionGate
         return new(
             BlockerCode.DataLoss,
             $"{primary.Key} may have acknowledged commits that no replica received. "
-                + $"DataLossPolicy is require. {Override(primary)}"
+                + $"DataLossPolicy is require. {Override(primary.Key)}"
         );
     }
 
@@ -340,5 +340,6 @@ public static class PromotionGate
             && !mayHaveTimedOut;
     }
 
-    internal static string Override(ClusterMember primary) => $"To proceed anyway, run 'ham4db recover {primary.Key}'.";
+    /// <summary>The sentence that names the command to accept a doubt about a primary.</summary>
+    public static string Override(InstanceKey primary) => $"To proceed anyway, run 'ham4db recover {primary}'.";
 }

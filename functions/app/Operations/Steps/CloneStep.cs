@@ -104,7 +104,8 @@ internal sealed class CloneStep(
             var topology = await reader.ReadAsync(run.Ticket.ClusterId, cancellationToken);
             var account = snapshot.IsReplica ? null : await credentials.FindAsync(topology, cancellationToken);
             var tls = snapshot.IsReplica ? null : account?.Tls ?? ReplicationCredentialSource.FindTls(topology);
-            await session.RepointAsync(primary, new RepointOptions(account, Tls: tls), cancellationToken);
+            var change = new SourceChange(primary) { Options = new(account, Tls: tls), StopsFirst = false };
+            await Repointing.RunAsync(session, change, cancellationToken);
         }
 
         await session.StartReplicationAsync(cancellationToken);

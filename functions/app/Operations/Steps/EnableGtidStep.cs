@@ -1,5 +1,6 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Sessions;
 
 namespace Ham4Db.Functions.Operations.Steps;
 
@@ -21,11 +22,12 @@ internal sealed class EnableGtidStep : IOperationStep
         }
         catch (InstanceOperationException exception) when (!before.UsesGtid && !before.Executed.IsEmpty)
         {
-            await session.RepointAsync(
-                before.Source,
-                new RepointOptions { Position = before.Executed },
-                cancellationToken
-            );
+            var change = new SourceChange(before.Source)
+            {
+                Options = new() { Position = before.Executed },
+                StopsFirst = false,
+            };
+            await Repointing.RunAsync(session, change, cancellationToken);
             await session.StartReplicationAsync(cancellationToken);
             throw new InstanceOperationException(
                 $"{run.Step.Target} cannot replicate by GTID and uses coordinates again: {exception.Message}",

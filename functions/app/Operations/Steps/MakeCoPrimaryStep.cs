@@ -2,6 +2,7 @@ using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Sessions;
 
 namespace Ham4Db.Functions.Operations.Steps;
 
@@ -28,11 +29,12 @@ internal sealed class MakeCoPrimaryStep(TopologyReader reader, ReplicationCreden
         await session.StopReplicationAsync(cancellationToken);
         try
         {
-            await session.RepointAsync(
-                key,
-                await OptionsAsync(run, primary, replica, cancellationToken),
-                cancellationToken
-            );
+            var change = new SourceChange(key)
+            {
+                Options = await OptionsAsync(run, primary, replica, cancellationToken),
+                StopsFirst = false,
+            };
+            await Repointing.RunAsync(session, change, cancellationToken);
             if (replica.Replication is { UsesGtid: true } && GtidMoves.MustWait(replica))
             {
                 await WaitAsync(run, cancellationToken);

@@ -1,5 +1,5 @@
 using Ham4Db.Core.Operations;
-using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.Store;
 
 namespace Ham4Db.Functions.Operations.Steps;
@@ -19,11 +19,12 @@ internal sealed class PositionMoves(FleetStore store, TimeProvider time)
         CancellationToken cancellationToken
     )
     {
-        await run.Session.RepointAsync(
-            run.Step.Source!.Value,
-            new RepointOptions { Position = position },
-            cancellationToken
-        );
+        var change = new SourceChange(run.Step.Source!.Value)
+        {
+            Options = new() { Position = position },
+            StopsFirst = false,
+        };
+        await Repointing.RunAsync(run.Session, change, cancellationToken);
         if (run.Step.From is not { } from)
         {
             return;

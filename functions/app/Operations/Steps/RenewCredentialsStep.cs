@@ -3,6 +3,7 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Sessions;
 
 namespace Ham4Db.Functions.Operations.Steps;
 
@@ -47,7 +48,8 @@ internal sealed class RenewCredentialsStep(
         var repoint = new RepointOptions(account) { Position = status.UsesGtid ? null : status.Executed };
         try
         {
-            await run.Session.RepointAsync(source.Key, repoint, cancellationToken);
+            var change = new SourceChange(source.Key) { Options = repoint, StopsFirst = false };
+            await Repointing.RunAsync(run.Session, change, cancellationToken);
         }
         finally
         {
@@ -63,7 +65,8 @@ internal sealed class RenewCredentialsStep(
         {
             // The password is in the agent's password file, because PostgreSQL logs primary_conninfo.
             var account = accounts.Replica with { Password = "" };
-            await run.Session.RepointAsync(status.Source, new(account), cancellationToken);
+            var change = new SourceChange(status.Source) { Options = new(account), StopsFirst = false };
+            await Repointing.RunAsync(run.Session, change, cancellationToken);
         }
 
         await run.Session.StartReplicationAsync(cancellationToken);

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Sessions;
 
 namespace Ham4Db.Functions.Operations.Steps;
 
@@ -23,7 +24,8 @@ internal sealed class RepointByGtidStep : IOperationStep
         try
         {
             await EnsureFollowsAsync(run, source, cancellationToken);
-            await session.RepointAsync(source, new RepointOptions(), cancellationToken);
+            var change = new SourceChange(source) { StopsFirst = false };
+            await Repointing.RunAsync(session, change, cancellationToken);
             await session.StartReplicationAsync(cancellationToken);
         }
         catch (InstanceOperationException exception) when (exception.MayStillHappen)
@@ -80,7 +82,8 @@ internal sealed class RepointByGtidStep : IOperationStep
             var now = (await run.Session.ProbeAsync(cancellationToken)).Replication?.Source;
             if (from is { IsValid: true } old && now != old)
             {
-                await run.Session.RepointAsync(old, new RepointOptions(), cancellationToken);
+                var change = new SourceChange(old) { StopsFirst = false };
+                await Repointing.RunAsync(run.Session, change, cancellationToken);
             }
             await run.Session.StartReplicationAsync(cancellationToken);
         }

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.PseudoGtid;
+using Ham4Db.Functions.Sessions;
 
 namespace Ham4Db.Functions.Operations.Steps;
 
@@ -20,7 +21,12 @@ internal sealed class RepointByPseudoGtidStep(PseudoGtidMatching matching) : IOp
         try
         {
             var match = await matching.MatchAsync(session, source, cancellationToken);
-            await session.RepointAsync(source, new RepointOptions { Position = match.Position }, cancellationToken);
+            var change = new SourceChange(source)
+            {
+                Options = new() { Position = match.Position },
+                StopsFirst = false,
+            };
+            await Repointing.RunAsync(session, change, cancellationToken);
         }
         catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException)
         {

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Sessions;
 
 namespace Ham4Db.Functions.Operations.Steps;
 
@@ -12,13 +13,8 @@ internal sealed class RepointInPlaceStep : IOperationStep
     {
         var source = run.Step.Source!.Value;
         await run.ProbeTargetAsync(cancellationToken);
-        await run.Session.StopReplicationAsync(cancellationToken);
-        var status = (await run.ProbeTargetAsync(cancellationToken)).Replication!;
-        await run.Session.RepointAsync(
-            source,
-            new RepointOptions { Position = status.UsesGtid ? null : status.Executed },
-            cancellationToken
-        );
+        var change = new SourceChange(source) { FindOptionsAsync = () => ReadPositionAsync(run, cancellationToken) };
+        await Repointing.RunAsync(run.Session, change, cancellationToken);
         try
         {
             await run.Session.StartReplicationAsync(cancellationToken);
@@ -34,5 +30,11 @@ internal sealed class RepointInPlaceStep : IOperationStep
                 );
             }
         }
+    }
+
+    private static async Task<RepointOptions> ReadPositionAsync(StepRun run, CancellationToken cancellationToken)
+    {
+        var status = (await run.ProbeTargetAsync(cancellationToken)).Replication!;
+        return new() { Position = status.UsesGtid ? null : status.Executed };
     }
 }

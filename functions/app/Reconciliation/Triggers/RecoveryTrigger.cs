@@ -8,7 +8,6 @@ using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.State.Clusters;
 using Ham4Db.Functions.State.Recovery;
 
@@ -168,7 +167,7 @@ public sealed class RecoveryTrigger(
                     : RecoveryPlanner.PlanRepair(kind, topology, finding.Instance, policy);
             var outcome = plan.IsExecutable
                 ? $"Steps: {string.Join(' ', plan.Steps.Select(step => step.Description))} Loss: {plan.Loss.Description}"
-                : $"The plan is refused: {PrepareFailover.Explain(plan)}";
+                : $"The plan is refused: {plan.ExplainBlockers()}";
             _recorded.Add((finding.Instance, finding.Code));
             await cluster.AuditAsync(
                 "would-recover",

@@ -172,8 +172,7 @@ public sealed class CandidateCatchUp(
             async session =>
             {
                 await applier.ForReceivedAsync(session, conditions, cancellationToken);
-                await session.StopReplicationAsync(cancellationToken);
-                await session.RepointAsync(step.Source!.Value, new RepointOptions(), cancellationToken);
+                await Repointing.RunAsync(session, new SourceChange(step.Source!.Value), cancellationToken);
                 await StartAsync(session, cancellationToken);
                 await applier.ForGtidSetAsync(session, step.GtidSet, step.Source!.Value, conditions, cancellationToken);
                 await session.StopStreamingAsync(cancellationToken);

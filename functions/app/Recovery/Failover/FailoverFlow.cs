@@ -3,7 +3,7 @@ using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Failover;
 
-/// <summary>The orchestration of a failover: prepare, demote, promote and repoint, or else undo.</summary>
+/// <summary>Runs the <see cref="FailoverProtocol"/> durably, tries other candidates, and undoes a failed attempt.</summary>
 internal sealed class FailoverFlow(RecoveryRun run, RecoveryStepInput input, RecoveryOutcome outcome)
 {
     // Each further attempt plans again, without the candidates that failed.

@@ -18,6 +18,7 @@ public sealed class PromotionOutcomes(
     EngineRegistry engines,
     EpochSessionFactory sessions,
     FleetStore store,
+    RecoveryTimeline timeline,
     ThisProcess process,
     TimeProvider time
 )
@@ -173,8 +174,40 @@ public sealed class PromotionOutcomes(
             : await ResolveUnderLockAsync(input, candidate, cancellationToken);
     }
 
+    /// <summary>Whether a second try would only wait for every timeout again.</summary>
+    internal async Task<bool> IsStillSilentAsync(
+        RecoveryStepInput input,
+        Exception failure,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = input.Plan!.Candidate!.Value;
+        return failure is InstanceUnreachableException { Failure.Kind: ProbeFailureKind.Timeout }
+            && await engines.For(key).PingAsync(key, ProbeTimeouts.Patient, cancellationToken)
+                is { Failure.Kind: ProbeFailureKind.Timeout };
+    }
+
+    /// <summary>Allows another candidate only if this one cannot accept writes beside it.</summary>
+    internal async Task<PromotionResult> ReportFailureAsync(
+        RecoveryStepInput input,
+        string reason,
+        bool isSilent,
+        CancellationToken cancellationToken
+    )
+    {
+        var candidate = input.Plan!.Candidate!.Value;
+        var begun = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, cancellationToken);
+        var isHarmless =
+            !begun.Contains(candidate)
+            || (!isSilent && await AcceptsNoWritesAsync(input, candidate, cancellationToken));
+        var result = isHarmless
+            ? StepResult.NotDone(reason)
+            : StepResult.Unknown($"{reason} The promotion of {candidate} may still complete, so no other is tried.");
+        return PromotionResult.Of(result, mayTryAnother: true);
+    }
+
     /// <summary>Whether a candidate was not promoted, or its process is gone whatever became of its promotion.</summary>
-    public async Task<bool> AcceptsNoWritesAsync(
+    private async Task<bool> AcceptsNoWritesAsync(
         RecoveryStepInput input,
         InstanceKey candidate,
         CancellationToken cancellationToken

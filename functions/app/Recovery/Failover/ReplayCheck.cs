@@ -23,7 +23,9 @@ public sealed class ReplayCheck(RecoveryTimeline timeline, Ham4DbOptions options
         var policy = Policies.DataLossOf(options, input.Request.ClusterName, input.Request.ClusterAlias);
         if (policy == DataLossPolicy.Require && !input.Request.IsForced)
         {
-            throw new PromotionUnsafeException($"{doubt} Nothing was promoted.");
+            throw new PromotionUnsafeException(
+                $"{doubt} Nothing was promoted. {PromotionGate.Override(input.Request.Primary)}"
+            );
         }
 
         await timeline.StepAsync(input.Ticket, Step, candidate.Key, doubt, () => Task.CompletedTask, cancellationToken);

@@ -7,6 +7,7 @@ using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Recovery.Switchovers;
+using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
 
@@ -169,12 +170,9 @@ public sealed class SilentCandidates(
             // MySQL and MariaDB start a stopped receiver again when they restart.
             if (member.Key.Engine == DatabaseEngine.MySql)
             {
-                await session.StopReplicationAsync(cancellationToken);
-                await session.SetSemiSyncReplicaAsync(
-                    silent.Topology.FindReplicaSide(member.Key, old) ?? snapshot.SemiSync.ReplicaEnabled,
-                    cancellationToken
-                );
-                await session.RepointAsync(old, new RepointOptions(), cancellationToken);
+                var acknowledges = silent.Topology.FindReplicaSide(member.Key, old) ?? snapshot.SemiSync.ReplicaEnabled;
+                var change = new SourceChange(old) { Acknowledges = acknowledges };
+                await Repointing.RunAsync(session, change, cancellationToken);
             }
         }
     }

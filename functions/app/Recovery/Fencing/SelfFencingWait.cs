@@ -116,7 +116,7 @@ public sealed class SelfFencingWait(
             && !needsReplicas
             && Policies.ForGate(options, topology, isWithoutStore: false).DataLoss == DataLossPolicy.Require;
         return wasRequired && !fenced.IsDone
-            ? StepResult.NotDone($"{fenced.Reason} DataLossPolicy is require.")
+            ? StepResult.NotDone($"{fenced.Reason} DataLossPolicy is require. {PromotionGate.Override(key)}")
             : fenced;
     }
 

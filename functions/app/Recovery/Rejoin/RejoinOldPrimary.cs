@@ -519,29 +519,24 @@ public sealed class RejoinOldPrimary(
             ? null
             : await credentials.FindAsync(topology, cancellationToken);
         await ReadOwnStateAsync(ticket, old.Key, cancellationToken);
-        await old.StopReplicationAsync(cancellationToken);
-        // The replica side first: should the process die in between, the source side still tells that this was semi-synchronous.
         var isWanted = topology.Desired.Durability.Acknowledgers > 0 || theirs.SemiSync.SourceEnabled;
-        await old.SetSemiSyncReplicaAsync(
-            enabled: topology.FindReplicaSide(old.Key, theirs.Key)
-                ?? (isWanted || mine.SemiSync.SourceEnabled || mine.SemiSync.ReplicaEnabled),
-            cancellationToken
-        );
-        // The source side belongs to the primary alone: on a replica the applier would wait for replicas of its own.
-        await old.SetSemiSyncSourceAsync(enabled: false, cancellationToken);
-        // Its own settings are kept; one that never was a replica gets those of the others.
+
+        // A server that has never been a replica gets the TLS settings of the others.
         var tls = mine.IsReplica ? null : account?.Tls ?? ReplicationCredentialSource.FindTls(topology);
         var channel = topology.Desired.ChannelFor(old.Key);
-        await old.RepointAsync(
-            theirs.Key,
-            new RepointOptions(account, Tls: tls, WasPrimary: getsOwnBack)
+        var change = new SourceChange(theirs.Key)
+        {
+            Options = new(account, Tls: tls, WasPrimary: getsOwnBack)
             {
                 Position = position,
                 Channel = channel.Name,
                 ChannelOptions = channel.Options,
             },
-            cancellationToken
-        );
+            Acknowledges = topology.FindReplicaSide(old.Key, theirs.Key)
+                ?? (isWanted || mine.SemiSync.SourceEnabled || mine.SemiSync.ReplicaEnabled),
+            DisablesSourceSide = true,
+        };
+        await Repointing.RunAsync(old, change, cancellationToken);
         if (start)
         {
             await old.StartReplicationAsync(cancellationToken);

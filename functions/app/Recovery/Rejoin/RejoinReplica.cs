@@ -7,6 +7,7 @@ using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.History;
 using Ham4Db.Functions.State.Recovery;
 using Ham4Db.Functions.Store;
@@ -252,8 +253,7 @@ public sealed class RejoinReplica(
             await DrainAsync(replica, status, cancellationToken);
         }
 
-        await replica.StopReplicationAsync(cancellationToken);
-        await replica.RepointAsync(primary, new RepointOptions(), cancellationToken);
+        await Repointing.RunAsync(replica, new SourceChange(primary), cancellationToken);
         await replica.StartReplicationAsync(cancellationToken);
     }
 

@@ -2,7 +2,6 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Repair;
@@ -34,7 +33,7 @@ public sealed class PrepareRepair(TopologyReader reader, GateCheck gate, Ham4DbO
             : gate.Refuse(request, topology)?.Reason ?? "";
         if (problem.Length == 0 && !plan.IsExecutable)
         {
-            problem = PrepareFailover.Explain(plan);
+            problem = plan.ExplainBlockers();
         }
         return new PreparedRecovery(plan, OldPrimaryServerId: "", problem);
     }

@@ -94,9 +94,13 @@ public sealed class BinlogPositionMap(FleetStore store, RecoveryTimeline timelin
             {
                 await ComeToAsync(replica, status, place, untilItStands);
             }
-            await replica.StopReplicationAsync(untilItStands);
-            var position = await FindPositionAsync(replica, place, source, cancellationToken);
-            await replica.RepointAsync(source, new RepointOptions { Position = position }, cancellationToken);
+            var change = new SourceChange(source)
+            {
+                StopDeadline = untilItStands,
+                FindOptionsAsync = async () =>
+                    new() { Position = await FindPositionAsync(replica, place, source, cancellationToken) },
+            };
+            await Repointing.RunAsync(replica, change, cancellationToken);
         }
 
         await replica.StartReplicationAsync(cancellationToken);

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Replicas;
@@ -41,8 +42,7 @@ public sealed class ReplicationRestarter(EpochSessionFactory guard, ReplicaStart
                 {
                     if (wasMoved)
                     {
-                        await session.StopReplicationAsync(cancellationToken);
-                        await session.RepointAsync(input.Request.Primary, new RepointOptions(), cancellationToken);
+                        await Repointing.RunAsync(session, new SourceChange(input.Request.Primary), cancellationToken);
                     }
 
                     await start.RunAsync(session, input.Request.Primary, cancellationToken);

@@ -1,5 +1,4 @@
 using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
 using Ham4Db.Functions.Routing;
@@ -55,7 +54,7 @@ public sealed class PrepareSwitchover(
 
         if (!plan.IsExecutable)
         {
-            return new PreparedRecovery(plan, serverId, PrepareFailover.Explain(plan));
+            return new PreparedRecovery(plan, serverId, plan.ExplainBlockers());
         }
 
         var problems = await Task.WhenAll(

@@ -62,6 +62,9 @@ public sealed record RecoveryRequest : StoredRecord
     /// <summary>A person asked: blocks and switches are passed over.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>That operator accepts a known loss, which <c>DataLossPolicy: require</c> otherwise refuses.</summary>
+    public bool AcceptsLoss { get; init; }
+
     /// <summary>An operator wants the primary replaced even if it responds.</summary>
     public bool IgnoreLiveness { get; init; }
 

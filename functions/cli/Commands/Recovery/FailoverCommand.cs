@@ -15,18 +15,29 @@ internal static class FailoverCommand
             Description =
                 "Replace the primary even if it may be running. Transactions can be lost, and a primary that cannot be fenced stays writable.",
         };
+        var acceptLoss = new Option<bool>("--accept-loss")
+        {
+            Description = "Promote a replica that is known to lack transactions, even under DataLossPolicy require.",
+        };
         var dryRun = DryRunOption.Create();
         return ClientCommand.Create(
             "failover",
             "Replace a failed primary now, despite blocks, downtime or a possible data loss.",
             environment,
-            [cluster, target, force, dryRun],
+            [cluster, target, force, acceptLoss, dryRun],
             async (run, cancellationToken) =>
             {
                 var hint = run.Parsed.GetRequiredValue(cluster);
                 var found = await FindAsync(run.Api, hint, cancellationToken);
                 var isDryRun = run.Parsed.GetValue(dryRun);
                 var body = new Dictionary<string, object?> { ["candidate"] = run.Parsed.GetValue(target)?.ToString() };
+
+                // A manager of an earlier release rejects this member.
+                if (run.Parsed.GetValue(acceptLoss))
+                {
+                    body["acceptLoss"] = true;
+                }
+
                 if (run.Parsed.GetValue(force))
                 {
                     await RecoveryRun.PostAsync(

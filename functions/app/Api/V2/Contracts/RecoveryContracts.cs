@@ -5,7 +5,8 @@ namespace Ham4Db.Functions.Api.V2.Contracts;
 /// <summary>A recovery that is asked for.</summary>
 /// <param name="Instance">The instance that is in trouble, as <c>host:port</c>; the primary where none is named.</param>
 /// <param name="Candidate">Its successor; null leaves the choice to the planner.</param>
-internal sealed record RecoverBody(string? Instance, string? Candidate);
+/// <param name="AcceptLoss">Accepts a known loss under the policy require.</param>
+internal sealed record RecoverBody(string? Instance, string? Candidate, bool AcceptLoss = false);
 
 /// <summary>A planned takeover that is asked for.</summary>
 /// <param name="To">The new primary, as <c>host:port</c>; null for the only replica, or for the best with <paramref name="Auto"/>.</param>
@@ -15,7 +16,8 @@ internal sealed record TakeoverBody(string? To, bool Auto, int? BudgetMillisecon
 
 /// <summary>A failover that is asked for though the primary may live.</summary>
 /// <param name="Candidate">The new primary, as <c>host:port</c>; null leaves the choice to the planner.</param>
-internal sealed record ForceFailoverBody(string? Candidate);
+/// <param name="AcceptLoss">Accepts a known loss under the policy require.</param>
+internal sealed record ForceFailoverBody(string? Candidate, bool AcceptLoss = false);
 
 /// <summary>A recovery and what was done in it.</summary>
 /// <param name="Recovery">The recovery.</param>

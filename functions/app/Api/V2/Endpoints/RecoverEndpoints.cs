@@ -120,7 +120,7 @@ internal sealed class RecoverEndpoints(
         return await StartAsync(
             cluster,
             (view, wanted) => PreviewAsync(view, wanted.Recovery!, cancellationToken),
-            recoveries.RecoverAsync(failed, candidate, context.Caller(), cancellationToken),
+            recoveries.RecoverAsync(failed, candidate, context.Caller(), cancellationToken, body.AcceptLoss),
             context,
             cancellationToken
         );
@@ -160,7 +160,7 @@ internal sealed class RecoverEndpoints(
         return await StartAsync(
             cluster,
             (view, wanted) => PreviewAsync(view, wanted.Recovery!, cancellationToken),
-            recoveries.ForceAsync(cluster, candidate, context.Caller(), cancellationToken),
+            recoveries.ForceAsync(cluster, candidate, context.Caller(), cancellationToken, body.AcceptLoss),
             context,
             cancellationToken
         );
