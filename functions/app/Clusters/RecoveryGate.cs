@@ -145,12 +145,11 @@ public static class RecoveryGate
             && until > now
         )
         {
-            return Block(
-                HoldCause.Unacknowledged,
-                $"Recovery {last.Uid} of {last.Failed} at {last.StartedAt:u} is not acknowledged: automatic recovery is blocked for {(until - now).TotalSeconds:F0} s. Unblock it with 'ham4db ack'.",
-                last.Uid,
-                until
-            );
+            var seconds = (until - now).TotalSeconds;
+            var reason = last.Pause is null
+                ? $"Recovery {last.Uid} of {last.Failed} at {last.StartedAt:u} is not acknowledged: automatic recovery is blocked for {seconds:F0} s."
+                : $"Automatic recovery resumes in {seconds:F0} s, after the backoff for recovery {last.Uid}.";
+            return Block(HoldCause.Unacknowledged, $"{reason} Unblock it with 'ham4db ack'.", last.Uid, until);
         }
 
         return null;

@@ -52,6 +52,26 @@ public sealed class RecoveryGateTests
     }
 
     [Fact]
+    public void A_backoff_says_that_it_ends_without_an_acknowledgment()
+    {
+        var state = State(RecoveryKind.DeadPrimary, RecoveryStatus.Succeeded);
+        var recent = state.RecentRecoveries[0] with { StartedAt = Now, Pause = TimeSpan.FromSeconds(5) };
+
+        var block = RecoveryGate.Refuse(
+            state with
+            {
+                RecentRecoveries = [recent],
+            },
+            Request(RecoveryKind.DeadPrimary),
+            On,
+            Hour,
+            Now
+        );
+
+        Assert.StartsWith("Automatic recovery resumes in 5 s", block!.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void One_that_failed_is_tried_again_soon_and_one_that_a_person_wants_at_once()
     {
         Assert.Null(

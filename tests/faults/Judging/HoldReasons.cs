@@ -21,7 +21,7 @@ internal static class HoldReasons
                 strike.Span.Contains(at) && facts.SilencedBy(strike) > Rules.MostSimultaneousFailovers
             )
         ),
-        ("is not acknowledged", (facts, at) =>
+        ("Unblock it with 'ham4db ack'", (facts, at) =>
             facts.Settings.BlockSeconds > 60 && facts.Promotions.Any(promotion => promotion.At <= at)
         ),
         ("DataLossPolicy is require", MayLoseRows),

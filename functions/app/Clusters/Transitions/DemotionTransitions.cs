@@ -97,14 +97,15 @@ internal static class DemotionTransitions
             )
             && recovery.Kind == RecoveryKind.DeadPrimary
             && !report.WroteAlone;
-        var caveat = wasWaiting ? " Its commits waited for replicas, so clients may never have seen them succeed." : "";
+
         var loss = plan.Loss with
         {
             Correction = report.Lost,
             Verdict = wasWaiting ? LossVerdict.Possible : LossVerdict.Known,
             MissingGtidSet = report.ErrantGtidSet ?? plan.Loss.MissingGtidSet,
-            Description =
-                $"{report.Lost} lost: found on {report.Key} when it returned, and missing on the new primary.{caveat}",
+            Description = wasWaiting
+                ? $"The new primary lacks {report.Lost} of {report.Key}, which no client saw succeed unless that server had stopped waiting for its replicas."
+                : $"{report.Lost} lost: found on {report.Key} when it returned, and missing on the new primary.",
         };
         if (SwitchoverRules.BlocksCommits(plan))
         {
