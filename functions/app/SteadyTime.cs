@@ -15,6 +15,9 @@ internal static class SteadyTime
     /// <summary>How the wall clock of this process is set now.</summary>
 #pragma warning disable RS0030 // The name is only compared for equality, so its value decides nothing.
     public static ClockMark GetClockMark(this TimeProvider time) =>
-        new(Names.GetValue(time, _ => Guid.NewGuid().ToString("N")[..12]), time.GetUtcNow() - time.GetSteadyNow());
+        new(Names.GetValue(time, _ => Guid.NewGuid().ToString("N")[..12]), time.GetUtcNow() - time.GetSteadyNow())
+        {
+            Boot = HostBoot.Of(time),
+        };
 #pragma warning restore RS0030
 }

@@ -1,12 +1,16 @@
+using Ham4Db.Functions;
+
 namespace Ham4Db.Simulator.Kernel;
 
 /// <summary>A process's view of virtual time. The wall clock is its host's, and timers are up to 1 ms late.</summary>
-internal sealed class SimClock(SimProcess owner) : TimeProvider
+internal sealed class SimClock(SimProcess owner) : TimeProvider, IBootClock
 {
     // Durable Task compares some times with the real clock, so the simulated one must be ahead of it.
     public static readonly DateTimeOffset Origin = new(2100, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private static readonly TimeSpan Uptime = TimeSpan.FromDays(1);
+
+    public string Boot => $"{owner.Host.Name}:{owner.Host.Boots}";
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 

@@ -357,12 +357,14 @@ export interface components {
             /** @description Whether it is protected, and what it lacks. This does not affect the status. */
             protection: components["schemas"]["ClusterProtection"];
         };
-        /** @description How a process's wall clock was set at one moment. Two marks of one process reveal a clock step. */
+        /** @description How a process's wall clock was set at one moment. Two marks of one monotonic clock reveal a clock step. */
         ClockMark: {
-            /** @description Identifies the process, because monotonic clocks cannot be compared across processes. */
+            /** @description Identifies the process. */
             process: string;
             /** @description The wall clock minus the monotonic clock. */
             offset: string;
+            /** @description Identifies the host's boot, whose processes share a monotonic clock; null if unknown. */
+            boot?: null | string;
         };
         /** @description A cluster with everything that is known of it. */
         ClusterDetail: {
@@ -1131,6 +1133,8 @@ export interface components {
         ForceFailoverBody: {
             /** @description The new primary, as host:port; null leaves the choice to the planner. */
             candidate: null | string;
+            /** @description Accepts a known loss under the policy require. */
+            acceptLoss?: boolean;
         };
         /** @description How old what we know of an instance is. */
         Freshness: {
@@ -2437,6 +2441,8 @@ export interface components {
             instance: null | string;
             /** @description Its successor; null leaves the choice to the planner. */
             candidate: null | string;
+            /** @description Accepts a known loss under the policy require. */
+            acceptLoss?: boolean;
         };
         /** @description A recovery and what was done in it. */
         RecoveryDetail: {
