@@ -16,6 +16,9 @@ internal sealed record Switchover(
     HostedStore Store
 )
 {
+    /// <summary>The catch-up finds them, because the write stop must not wait for the store.</summary>
+    public StayingAcknowledgers? Staying { get; set; }
+
     public EpochTicket Ticket => Input.Ticket;
 
     public RecoveryPlan Plan => Input.Plan!;

@@ -101,7 +101,12 @@ public sealed class SwitchoverCatchUp(
             throw new InstanceOperationException($"The disk of {old.Key} is full. Writes were not stopped.");
         }
 
-        await new StayingAcknowledgers(engines, reader, time).EnsureAsync(switchover, cancellationToken);
+        var topology = await reader.ReadAsync(switchover.Ticket.ClusterId, cancellationToken);
+        switchover.Staying = StayingAcknowledgers.Find(switchover, topology, engines, time);
+        if (switchover.Staying is { } staying)
+        {
+            await staying.EnsureBeforeWriteStopAsync(cancellationToken);
+        }
 
         // A backup or a long write may have begun since the preflight: a webhook's approval can take minutes.
         var locked = await access.CheckCommitLockAsync(switchover.Candidate.Key, cancellationToken);

@@ -93,6 +93,10 @@ public sealed class WriteStop(
                 overdue = $"{old.Key} did not report its final position";
                 await EnsureUnchangedAsync(old.Session, final, deadline.Token);
             }
+            else if (switchover.Staying is { } staying)
+            {
+                await staying.EnsureAfterShutdownAsync(switchover.Budget, deadline.Token);
+            }
 
             return final;
         }
