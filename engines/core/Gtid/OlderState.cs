@@ -161,6 +161,7 @@ public static class OlderState
             : replicas.Any(r =>
                 HasMoreThanFenced(primary.Snapshot, r.Snapshot)
                 || LacksWhatHas(primary.Snapshot, r.Snapshot)
+                || HasLostTimeline(primary, r.Snapshot)
                 || (primary.LostAtRestart.Length > 0 && MayHaveStartedBefore(r.Snapshot, primary.Snapshot))
             );
 
@@ -176,6 +177,7 @@ public static class OlderState
         && (
             primary.Snapshot.XidMark is null
             || HasMoreThanFenced(primary.Snapshot, replica.Snapshot)
+            || HasLostTimeline(primary, replica.Snapshot)
             || (
                 (LacksWhatHas(primary.Snapshot, replica.Snapshot) || HasLostXids(primary, replica.Snapshot))
                 && !IsOverwritten(replica.Snapshot)
@@ -232,8 +234,27 @@ public static class OlderState
         Lost(server, SetsOf(replica)).Length > 0
         || (TimelineOf(server) is > 0 and var own && TimelineOf(replica) > own);
 
+    /// <summary>What a PostgreSQL primary lacks if it is on an earlier timeline than its term has inherited; otherwise empty.</summary>
+    /// <remarks>It is then a copy from an earlier term of its own, whose positions and transaction IDs prove nothing.</remarks>
+    public static string FindLostTimelines(InstanceSnapshot primary, string inherited) =>
+        primary is { Key.Engine: DatabaseEngine.PostgreSql, Replication: null }
+        && GtidSet.TryParse(GtidKind.Wal, inherited, out var wanted)
+        && GtidSet.TryParse(GtidKind.Wal, primary.ExecutedGtidSet, out var held)
+        && (held, wanted) is (WalSet { IsEmpty: false } own, WalSet owed)
+        && own.Timeline < owed.Timeline
+        // A fenced primary is in recovery, where it can report the timeline of its last checkpoint.
+        && (!primary.IsSuperReadOnly || own.End < owed.End)
+            ? owed.Subtract(own).ToString()!
+            : "";
+
     /// <summary>Names the loss of a PostgreSQL primary that started with this as its next transaction ID.</summary>
     public static string DescribeLostXids(long first) => $"{XidPrefix}{first}";
+
+    // A standby refuses a primary on an earlier timeline, so its WAL cannot have been overwritten.
+    static bool HasLostTimeline(ClusterMember primary, InstanceSnapshot standby) =>
+        primary.LostAtRestart.Length > 0
+        && TimelineOf(standby) > TimelineOf(primary.Snapshot)
+        && FindLostTimelines(primary.Snapshot, primary.InheritedGtidSet).Length > 0;
 
     // Waiting commits use up transaction IDs, so the next restart of a stale primary hides with which one it had started.
     static bool HasLostXids(ClusterMember primary, InstanceSnapshot standby) =>

@@ -124,6 +124,23 @@ internal static class TermView
         return [.. members.Select(member => member.Key == lost.Key ? lost : member)];
     }
 
+    /// <summary>The value of <see cref="ClusterMember.LostAtRestart"/> after a probe, as far as the term decides it.</summary>
+    public static string FindLost(ClusterMember before, InstanceSnapshot seen, ClusterState state)
+    {
+        if (state.Term is not { } term || term.Key != before.Key)
+        {
+            return before.LostAtRestart;
+        }
+
+        if (term.IsProtected && OlderState.FindLostTimelines(seen, term.Inherited) is { Length: > 0 } lost)
+        {
+            return lost;
+        }
+
+        // It has made up for an earlier loss as a replica, unless it has restarted again since its promotion.
+        return !term.Precedes(before) && seen.StartedAt == term.Process ? "" : before.LostAtRestart;
+    }
+
     /// <summary>Everything that a protected primary has acknowledged, if a failover has proven that; otherwise empty.</summary>
     /// <remarks>MySQL and MariaDB start read-only there, and a demoted server is never made writable.</remarks>
     public static string FindFinalSet(InstanceKey key, ClusterState state) =>

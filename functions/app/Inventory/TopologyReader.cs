@@ -138,11 +138,7 @@ public sealed class TopologyReader(
             before = before with
             {
                 Snapshot = TermView.Promoted(before, state),
-                // It has made up for an earlier loss as a replica, unless it has restarted again since its promotion.
-                LostAtRestart =
-                    TermView.PredatesPromotion(before, state) && seen.StartedAt == state.Term!.Process
-                        ? ""
-                        : before.LostAtRestart,
+                LostAtRestart = TermView.FindLost(before, seen, state),
                 RestartedReadOnly = before.RestartedReadOnly || state.Term?.OwesWritesTo(seen) == true,
                 BeforeReverting = state.Term?.IsRevertedBy(seen) == true ? before.BeforeReverting ?? before : null,
             };

@@ -18,7 +18,8 @@ static class StarvedPrimary
         // Its new WAL reuses the positions of what it lost. A standby that has acknowledged any of it speaks for itself.
         if (logged is WalSet && context.Old.LostAtRestart.Length > 0 && AlwaysWaits(context.Old.Snapshot))
         {
-            return GtidSet.Empty(logged.Kind);
+            var isOldCopy = OlderState.FindLostTimelines(context.Old.Snapshot, context.Old.InheritedGtidSet).Length > 0;
+            return isOldCopy ? WalSet.Parse(context.Old.InheritedGtidSet) : GtidSet.Empty(logged.Kind);
         }
 
         var acknowledgers = context.LocalReplicas.Where(replica => replica.MayAcknowledge(context.Old));
