@@ -244,17 +244,27 @@ public static class OlderState
         && own.Timeline < owed.Timeline
         // A fenced primary is in recovery, where it can report the timeline of its last checkpoint.
         && (!primary.IsSuperReadOnly || own.End < owed.End)
-            ? owed.Subtract(own).ToString()!
+        // A point-in-time recovery is deliberate, and leaves the common history before its own timeline.
+        && owed.Subtract(own) is WalSet lost
+        && lost.Start?.Timeline >= own.Timeline
+            ? lost.ToString()
             : "";
+
+    /// <summary>Whether the loss of a primary is the one of <see cref="FindLostTimelines"/>.</summary>
+    public static bool IsFromEarlierTerm(ClusterMember primary) =>
+        primary.LostAtRestart.Length > 0
+        && primary.LostAtRestart == FindLostTimelines(primary.Snapshot, primary.InheritedGtidSet);
+
+    /// <summary>Whether a standby has what such a primary lost. It refuses that primary, so its WAL is intact.</summary>
+    public static bool HasLostTimeline(ClusterMember primary, InstanceSnapshot standby) =>
+        IsFromEarlierTerm(primary) && IsOnLaterTimeline(standby, primary.Snapshot);
+
+    /// <summary>Whether a PostgreSQL server has the primary's system identifier and a later timeline.</summary>
+    public static bool IsOnLaterTimeline(InstanceSnapshot server, InstanceSnapshot primary) =>
+        server.ServerId == primary.ServerId && TimelineOf(server) > TimelineOf(primary);
 
     /// <summary>Names the loss of a PostgreSQL primary that started with this as its next transaction ID.</summary>
     public static string DescribeLostXids(long first) => $"{XidPrefix}{first}";
-
-    // A standby refuses a primary on an earlier timeline, so its WAL cannot have been overwritten.
-    static bool HasLostTimeline(ClusterMember primary, InstanceSnapshot standby) =>
-        primary.LostAtRestart.Length > 0
-        && TimelineOf(standby) > TimelineOf(primary.Snapshot)
-        && FindLostTimelines(primary.Snapshot, primary.InheritedGtidSet).Length > 0;
 
     // Waiting commits use up transaction IDs, so the next restart of a stale primary hides with which one it had started.
     static bool HasLostXids(ClusterMember primary, InstanceSnapshot standby) =>

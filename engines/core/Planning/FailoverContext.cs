@@ -84,8 +84,11 @@ sealed class FailoverContext
 
     /// <summary>Whether a standby cannot become a primary, because the old one came back without what it has.</summary>
     public bool IsOverwritten(ClusterMember member) =>
-        Policy.Overwritten.Contains(member.Key)
-        || (_isOldOutdated && (OlderState.IsOverwritten(member.Snapshot) || HasOnlyNewCommits(member)));
+        !OlderState.HasLostTimeline(Old, member.Snapshot)
+        && (
+            Policy.Overwritten.Contains(member.Key)
+            || (_isOldOutdated && (OlderState.IsOverwritten(member.Snapshot) || HasOnlyNewCommits(member)))
+        );
 
     /// <summary>Replicas that need another source: those of the old primary, those whose own source is lost too, and those at a site that becomes active.</summary>
     public IReadOnlyList<ClusterMember> Orphans =>

@@ -124,22 +124,16 @@ internal static class TermView
         return [.. members.Select(member => member.Key == lost.Key ? lost : member)];
     }
 
-    /// <summary>The value of <see cref="ClusterMember.LostAtRestart"/> after a probe, as far as the term decides it.</summary>
-    public static string FindLost(ClusterMember before, InstanceSnapshot seen, ClusterState state)
-    {
-        if (state.Term is not { } term || term.Key != before.Key)
-        {
-            return before.LostAtRestart;
-        }
-
-        if (term.IsProtected && OlderState.FindLostTimelines(seen, term.Inherited) is { Length: > 0 } lost)
-        {
-            return lost;
-        }
-
-        // It has made up for an earlier loss as a replica, unless it has restarted again since its promotion.
-        return !term.Precedes(before) && seen.StartedAt == term.Process ? "" : before.LostAtRestart;
-    }
+    /// <summary>The value of <see cref="ClusterMember.LostAtRestart"/>, with a loss that only the term reveals.</summary>
+    /// <remarks>That ends when no member has the later timeline, as after pg_upgrade or a restore of the whole cluster.</remarks>
+    public static string FindLost(ClusterMember member, IEnumerable<ClusterMember> members, ClusterState state) =>
+        state.Term is { IsProtected: true } term
+        && term.Key == member.Key
+        && term.Precedes(member)
+        && OlderState.FindLostTimelines(member.Snapshot, term.Inherited) is { Length: > 0 } lost
+        && members.Any(other => OlderState.IsOnLaterTimeline(other.Snapshot, member.Snapshot))
+            ? lost
+            : member.LostAtRestart;
 
     /// <summary>Everything that a protected primary has acknowledged, if a failover has proven that; otherwise empty.</summary>
     /// <remarks>MySQL and MariaDB start read-only there, and a demoted server is never made writable.</remarks>

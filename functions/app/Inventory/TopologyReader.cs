@@ -138,7 +138,11 @@ public sealed class TopologyReader(
             before = before with
             {
                 Snapshot = TermView.Promoted(before, state),
-                LostAtRestart = TermView.FindLost(before, seen, state),
+                // It has made up for an earlier loss as a replica, unless it has restarted again since its promotion.
+                LostAtRestart =
+                    TermView.PredatesPromotion(before, state) && seen.StartedAt == state.Term!.Process
+                        ? ""
+                        : before.LostAtRestart,
                 RestartedReadOnly = before.RestartedReadOnly || state.Term?.OwesWritesTo(seen) == true,
                 BeforeReverting = state.Term?.IsRevertedBy(seen) == true ? before.BeforeReverting ?? before : null,
             };
@@ -359,6 +363,7 @@ public sealed class TopologyReader(
             HoldsTerm = state.Term?.Key == member.Key,
             IsExpected = member.IsExpected || state.Term?.Key == member.Key,
             InheritedGtidSet = state.Term?.Key == member.Key ? state.Term.Inherited : "",
+            LostAtRestart = TermView.FindLost(member, members, state),
             FinalGtidSet = TermView.FindFinalSet(member.Key, state),
             PredatesTerm = state.Term is { } latest && latest.Key != member.Key && !latest.Precedes(member),
             HoldsProtectedTerm = state.Term is { IsProtected: true } term && term.Key == member.Key,

@@ -6,6 +6,29 @@ namespace Ham4Db.Core.Tests.Gtid;
 
 public class OlderStateTests
 {
+    [Theory]
+    [InlineData("1:0/0-0/900", false, "2:0/100-0/200,3:0/200-0/300")]
+    [InlineData("1:0/0-0/100,2:0/100-0/150", true, "2:0/150-0/200,3:0/200-0/300")]
+    [InlineData("1:0/0-0/900", true, "")] // In recovery, it may report an outdated timeline.
+    [InlineData("1:0/0-0/50,2:0/50-0/150", false, "")] // A point-in-time recovery.
+    [InlineData("1:0/0-0/100,2:0/100-0/200,3:0/200-0/2F0,4:0/2F0-0/400", false, "")] // It had received a partial record.
+    public void A_primary_on_an_earlier_timeline_than_its_term_has_lost_the_later_ones(
+        string held,
+        bool isFenced,
+        string lost
+    )
+    {
+        var primary = new InstanceSnapshot
+        {
+            Key = new(DatabaseEngine.PostgreSql, "db1", 5432),
+            SeenAt = TestFleet.Now,
+            ExecutedGtidSet = held,
+            IsSuperReadOnly = isFenced,
+        };
+
+        Assert.Equal(lost, OlderState.FindLostTimelines(primary, "1:0/0-0/100,2:0/100-0/200,3:0/200-0/300"));
+    }
+
     /// <summary>Server 1 now, what others had before it started, and what of its own it lacks.</summary>
     [Theory]
     [InlineData("1:1-100", "1:1-100", "")]

@@ -26,7 +26,7 @@ static class WriteRules
         if (context.Instance.IsDemoted)
         {
             draft.Refuse(
-                $"{key} was demoted in a recovery and is made read-only whenever it is seen writable. Let it rejoin, or make it the primary again by a switchover."
+                $"{key} was demoted in a recovery and is made read-only whenever it is seen writable. Let it rejoin, or make it the primary again by a switchover. If it has no successor, run 'ham4db accept-primary {key}'."
             );
         }
         if (context.Instance.Snapshot.Replication is { UsesWal: true })

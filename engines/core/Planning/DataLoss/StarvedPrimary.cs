@@ -18,8 +18,9 @@ static class StarvedPrimary
         // Its new WAL reuses the positions of what it lost. A standby that has acknowledged any of it speaks for itself.
         if (logged is WalSet && context.Old.LostAtRestart.Length > 0 && AlwaysWaits(context.Old.Snapshot))
         {
-            var isOldCopy = OlderState.FindLostTimelines(context.Old.Snapshot, context.Old.InheritedGtidSet).Length > 0;
-            return isOldCopy ? WalSet.Parse(context.Old.InheritedGtidSet) : GtidSet.Empty(logged.Kind);
+            return OlderState.IsFromEarlierTerm(context.Old)
+                ? WalSet.Parse(context.Old.InheritedGtidSet)
+                : GtidSet.Empty(logged.Kind);
         }
 
         var acknowledgers = context.LocalReplicas.Where(replica => replica.MayAcknowledge(context.Old));

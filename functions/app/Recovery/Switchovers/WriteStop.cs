@@ -95,6 +95,7 @@ public sealed class WriteStop(
             }
             else if (switchover.Staying is { } staying)
             {
+                overdue = $"The replicas of {switchover.Candidate.Key} did not receive its changes";
                 await staying.EnsureAfterShutdownAsync(switchover.Budget, deadline.Token);
             }
 
