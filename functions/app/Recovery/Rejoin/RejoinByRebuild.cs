@@ -21,7 +21,8 @@ public sealed class RejoinByRebuild(
     TopologyReader reader,
     RecoveryTimeline timeline,
     DataOwnership ownership,
-    LostTransactions lost
+    LostTransactions lost,
+    TimeProvider time
 )
 {
     private const int MostFailures = 5;
@@ -202,9 +203,12 @@ public sealed class RejoinByRebuild(
                 $"Make {key} a standby of {successor.Key}, with a rewind if necessary.",
                 async () =>
                 {
-                    foreach (
-                        var warning in await setBack.FollowAsync(key, successor.Key, order, limit, cancellationToken)
-                    )
+                    var watch = new PromotionWatch(store, ticket, time);
+                    var warnings = await watch.RunAsync(
+                        token => setBack.FollowAsync(key, successor.Key, order, limit, token),
+                        cancellationToken
+                    );
+                    foreach (var warning in warnings)
                     {
                         await timeline.RecordAsync(ticket, RecoveryTimeline.RejoinOldPrimary, key, warning, error: "");
                     }
@@ -299,10 +303,10 @@ public sealed class RejoinByRebuild(
 
         var topology = await reader.ProbeAsync(ticket.ClusterId, ProbeTimeouts.Patient, dead: key, cancellationToken);
 
-        // An openGauss standby that the successor has refused from the start still names this server as its source.
+        // An openGauss standby that is still locked out, or that the successor has refused, names this server as its source.
         var standbys = topology
             .ReplicasOf(successor.Key)
-            .Concat(topology.ReplicasOf(key).Where(standby => standby.Snapshot.Condition is { IsRefused: true }));
+            .Concat(topology.ReplicasOf(key).Where(standby => standby.Key.Engine == DatabaseEngine.OpenGauss));
         if (standbys.Any(standby => standby is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: false }))
         {
             throw new InstanceOperationException(
