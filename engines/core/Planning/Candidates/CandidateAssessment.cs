@@ -146,6 +146,12 @@ sealed record CandidateAssessment
         {
             route = new CatchUpRoute(route.Stops, route.Reached.Union(given));
         }
+        // A site's leader that receives nothing can be behind its followers only if it has lost data, so one of them is better.
+        if (Context.ChangesSite && Member.Snapshot.Replication is { IsConnected: false })
+        {
+            reachable = Context.Known(held.Kind).OnReplicas;
+        }
+
         return this with
         {
             Route = route,

@@ -63,6 +63,9 @@ sealed class KnownTransactions
     /// <summary>On all reachable instances, the old primary among them.</summary>
     public GtidSet Reachable { get; }
 
+    /// <summary>On the reachable replicas.</summary>
+    public GtidSet OnReplicas => _from[0];
+
     /// <summary>On reachable instances that do not get it through <paramref name="candidate"/>.</summary>
     public GtidSet BesidesThoseBelow(ClusterMember candidate)
     {
