@@ -1,3 +1,4 @@
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Api.V2.Contracts;
 using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Clusters;
@@ -44,6 +45,16 @@ internal sealed class AcceptPrimaryEndpoints(
 
         var topology = await reader.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
         EnsureOnlyWriter(topology, key);
+        if (
+            state.Term is { IsProtected: true } term
+            && ActingPrimary.FindMoreComplete(topology, key, term.Inherited) is { } better
+        )
+        {
+            throw OperationException.Refused(
+                $"{key} lacks commits that {better} has. Run 'ham4db accept-primary {better}', or give them up with 'ham4db forget {better}'."
+            );
+        }
+
         var accept = AcceptPrimary.Of(topology, key, state.Epoch);
         var view = new AcceptedPrimaryView(
             key,
@@ -98,6 +109,8 @@ internal sealed class AcceptPrimaryEndpoints(
 
         var silent = topology.Members.Values.FirstOrDefault(m =>
             m is { IsDemoted: false, IsLastCheckValid: false, RefusesConnections: false, Snapshot.IsReplica: false }
+            // A restored primary accepts no writes, but a replica may have its commits.
+            && (!m.IsReverted || topology.LocalReplicasOf(m.Key).Count > 0)
         );
         if (silent is not null)
         {
