@@ -43,6 +43,8 @@ internal static class AgentLogic
             .AddHostedService(provider => provider.GetRequiredService<ServerProof>())
             .AddHostedService<FenceGuard>()
             .AddHostedService<LeaseGuard>()
+            .AddSingleton<DataMark>()
+            .AddHostedService<RestoreGuard>()
             .AddSingleton<StateDiskWatch>()
             .AddHostedService(provider => provider.GetRequiredService<StateDiskWatch>())
             .AddSingleton<Heartbeat>()

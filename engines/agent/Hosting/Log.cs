@@ -166,4 +166,11 @@ internal static partial class Log
 
     [LoggerMessage(96, LogLevel.Warning, "Old files were not deleted: {Message}")]
     public static partial void UpkeepFailed(ILogger logger, string message);
+
+    [LoggerMessage(
+        94,
+        LogLevel.Error,
+        "The primary (process {Pid}) started from a backup, and was stopped to protect its standbys. Its next start is read-only."
+    )]
+    public static partial void RestoreStopped(ILogger logger, int pid);
 }

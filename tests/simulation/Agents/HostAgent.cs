@@ -106,6 +106,7 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
             .AddSingleton(new AgentPorts { Grpc = Port, Http = Port + 1 })
             .AddSingleton<StateStore>(new FillableStore(options.StateFolder, Host))
             .AddSingleton<ServerProcess>(new SimServerProcess(options.Database, server))
+            .AddSingleton<DataMark>(new SimMark(options.Database, server))
             .AddSingleton<DiskSpace>(new FillableDisk(server))
             .AddSingleton<HttpClients>(new AgentHttp(site, process))
             .AddSingleton<IDatabase>(database)
@@ -187,6 +188,13 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
                     FreeBytes = server.IsDiskFull ? 0 : Size / 2,
                 },
             ];
+    }
+
+    private sealed class SimMark(DatabaseOptions options, Server server) : DataMark(options)
+    {
+        public override DateTime? Read() => ((PostgreSqlServer)server).Mark;
+
+        public override void Write(DateTime time) => ((PostgreSqlServer)server).Mark = time;
     }
 
     private sealed class FillableStore(string folder, Host host) : StateStore(folder)

@@ -1,0 +1,84 @@
+using Ham4Db.Managers.Tests.Sites;
+using Ham4Db.Topologies;
+using Ham4Db.Topologies.PostgreSql;
+
+namespace Ham4Db.Managers.Tests.Protection;
+
+/// <summary>A protected PostgreSQL primary that is restored from a backup, and started beside its standbys.</summary>
+public sealed class RestoredPrimaryTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [LongFact]
+    public async Task One_from_an_earlier_term_is_replaced_by_a_standby_with_the_later_timeline()
+    {
+        await using var lab = await SiteLab.StartAsync("postgresql", far: 0);
+        var server = (PostgreSqlNode)lab.Servers[0];
+        var backup = await DataCopy.TakeAsync(server, Token);
+        await SwitchAsync(lab, 2);
+        await SwitchAsync(lab, 0);
+
+        // A running manager would replace the primary before its return.
+        lab.Manager.Kill();
+        var process = $"/proc/{server.Pid!.Value}";
+        lab.Kill(0);
+        await lab.Cluster.WaitAsync("the end of the zombie, which blocks a start", () =>
+            Task.FromResult(!Directory.Exists(process))
+        );
+        backup.Restore();
+        await lab.PowerOnAsync(0);
+        await lab.Manager.StartAsync();
+
+        var primary = await AwaitReplacementAsync(lab);
+        Assert.Empty(await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token));
+    }
+
+    [LongFact]
+    public async Task An_agent_that_keeps_running_stops_it_before_a_standby_connects()
+    {
+        await using var lab = await SiteLab.StartAsync("postgresql", far: 0);
+        var server = (PostgreSqlNode)lab.Servers[0];
+        var mark = Path.Combine(server.DataFolder, "ham4db.mark");
+        await lab.Cluster.WaitAsync("the mark", () => Task.FromResult(File.Exists(mark)));
+        var backup = await DataCopy.TakeAsync(server, Token);
+        var copied = File.GetLastWriteTimeUtc(mark);
+        await lab.Cluster.WaitAsync("a newer mark", () => Task.FromResult(File.GetLastWriteTimeUtc(mark) > copied));
+        lab.Manager.Kill();
+
+        // An ordinary restart needs no manager.
+        await server.RestartAsync(Token);
+        await server.ExecuteAsync("CREATE TABLE newer_than_backup ()", Token);
+        await server.StopAsync(Token);
+        backup.Restore();
+
+        // The start fails or succeeds, depending on when the agent stops the server.
+        await Record.ExceptionAsync(() => server.StartAsync(Token));
+        await lab.Cluster.WaitAsync("the fence", () =>
+            Task.FromResult(!server.IsRunning && File.Exists(Path.Combine(server.DataFolder, "standby.signal")))
+        );
+        await lab.Manager.StartAsync();
+
+        var primary = await AwaitReplacementAsync(lab);
+        Assert.Equal(0, await server.QueryAsync<long>("SELECT count(*) FROM newer_than_backup", Token));
+        Assert.Empty(await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token));
+    }
+
+    private static async Task<int> AwaitReplacementAsync(SiteLab lab)
+    {
+        var primary = await lab.AwaitWritesAsync();
+        await lab.Writer.StopAsync();
+        Assert.NotEqual(0, primary);
+        await lab.Cluster.WaitAsync("the restored server's rejoin", async () =>
+            await lab.ReadSourceAsync(0) == primary
+        );
+        await lab.AwaitHealthAsync();
+        return primary;
+    }
+
+    private static async Task SwitchAsync(SiteLab lab, int server)
+    {
+        await lab.Manager.RunAsync("switchover", lab.Name, "--to", lab.Address(server));
+        Assert.Equal(server, await lab.AwaitWritesAsync());
+        await lab.AwaitHealthAsync();
+    }
+}
