@@ -63,7 +63,11 @@ public static class OlderState
         // The replicas of a writable primary can have transactions that it is still committing. One that no longer
         // responds may have become writable after its snapshot.
         var isClosed = primary.IsLastCheckValid && now.IsReadOnly;
-        return primary.LostAtRestart.Length > 0
+
+        // Only a backup makes a primary a replica again. An openGauss boot script can do that without a loss.
+        var isRestored = primary is { BeforeReverting: not null, Key.Engine: not DatabaseEngine.OpenGauss };
+        return isRestored
+            || primary.LostAtRestart.Length > 0
             || (isClosed && Lost(now, replicas.SelectMany(SetsOf)).Length > 0)
             || replicas.Exists(replica => IsBehind(now, replica, startedBehind && IsCutOff(replica)))
             || (isClosed && replicas.Exists(replica => HasMoreThanFenced(now, replica)));
@@ -111,9 +115,21 @@ public static class OlderState
     /// <param name="now">The former primary.</param>
     /// <param name="beganWith">What it had when it started.</param>
     /// <param name="promotedAt">What its successor had when it was promoted.</param>
-    public static bool StillLacksOwn(InstanceSnapshot now, string beganWith, string promotedAt)
+    /// <param name="loggedByPrimary">The primary's <see cref="InstanceSnapshot.BinlogState"/>.</param>
+    public static bool StillLacksOwn(
+        InstanceSnapshot now,
+        string beganWith,
+        string promotedAt,
+        string loggedByPrimary = ""
+    )
     {
-        var lost = Lost(now with { ExecutedGtidSet = beganWith }, [promotedAt]);
+        // A MariaDB position hides earlier primaries. A rebuilt server's log says nothing about a domain that it lacks.
+        var origins = beganWith.Split(',').Select(gtid => $"{gtid.Split('-')[0]}-{now.ServerNumber}-").ToList();
+        var logged = loggedByPrimary
+            .Split(',')
+            .Where(gtid => origins.Exists(origin => gtid.StartsWith(origin, StringComparison.Ordinal)));
+        var started = now with { ExecutedGtidSet = beganWith };
+        string[] lost = [Lost(started, [promotedAt]), Lost(started, logged)];
 
         // A MariaDB position moves past the transactions that were skipped, but the binary log's state does not.
         var own =
@@ -124,7 +140,7 @@ public static class OlderState
                         .Where(gtid => gtid.Contains($"-{now.ServerNumber}-", StringComparison.Ordinal))
                 )
                 : now.ExecutedGtidSet;
-        return Lost(now with { ExecutedGtidSet = own }, [lost]).Length > 0;
+        return Lost(now with { ExecutedGtidSet = own }, lost).Length > 0;
     }
 
     /// <summary>
@@ -161,7 +177,7 @@ public static class OlderState
             : replicas.Any(r =>
                 HasMoreThanFenced(primary.Snapshot, r.Snapshot)
                 || LacksWhatHas(primary.Snapshot, r.Snapshot)
-                || HasLostTimeline(primary, r.Snapshot)
+                || LostInheritance.HasLostTimeline(primary, r.Snapshot)
                 || (primary.LostAtRestart.Length > 0 && MayHaveStartedBefore(r.Snapshot, primary.Snapshot))
             );
 
@@ -177,7 +193,7 @@ public static class OlderState
         && (
             primary.Snapshot.XidMark is null
             || HasMoreThanFenced(primary.Snapshot, replica.Snapshot)
-            || HasLostTimeline(primary, replica.Snapshot)
+            || LostInheritance.HasLostTimeline(primary, replica.Snapshot)
             || (
                 (LacksWhatHas(primary.Snapshot, replica.Snapshot) || HasLostXids(primary, replica.Snapshot))
                 && !IsOverwritten(replica.Snapshot)
@@ -234,34 +250,9 @@ public static class OlderState
         Lost(server, SetsOf(replica)).Length > 0
         || (TimelineOf(server) is > 0 and var own && TimelineOf(replica) > own);
 
-    /// <summary>What a PostgreSQL primary lacks if it is on an earlier timeline than its term has inherited; otherwise empty.</summary>
-    /// <remarks>It is then a copy from an earlier term of its own, whose positions and transaction IDs prove nothing.</remarks>
-    public static string FindLostTimelines(InstanceSnapshot primary, string inherited) =>
-        primary is { Key.Engine: DatabaseEngine.PostgreSql, Replication: null }
-        && GtidSet.TryParse(GtidKind.Wal, inherited, out var wanted)
-        && GtidSet.TryParse(GtidKind.Wal, primary.ExecutedGtidSet, out var held)
-        && (held, wanted) is (WalSet { IsEmpty: false } own, WalSet owed)
-        && own.Timeline < owed.Timeline
-        // A fenced primary is in recovery, where it can report the timeline of its last checkpoint.
-        && (!primary.IsSuperReadOnly || own.End < owed.End)
-        // A point-in-time recovery is deliberate, and leaves the common history before its own timeline.
-        && owed.Subtract(own) is WalSet lost
-        && lost.Start?.Timeline >= own.Timeline
-            ? lost.ToString()
-            : "";
-
-    /// <summary>Whether the loss of a primary is the one of <see cref="FindLostTimelines"/>.</summary>
-    public static bool IsFromEarlierTerm(ClusterMember primary) =>
-        primary.LostAtRestart.Length > 0
-        && primary.LostAtRestart == FindLostTimelines(primary.Snapshot, primary.InheritedGtidSet);
-
-    /// <summary>Whether a standby has what such a primary lost. It refuses that primary, so its WAL is intact.</summary>
-    public static bool HasLostTimeline(ClusterMember primary, InstanceSnapshot standby) =>
-        IsFromEarlierTerm(primary) && IsOnLaterTimeline(standby, primary.Snapshot);
-
-    /// <summary>Whether a PostgreSQL server has the primary's system identifier and a later timeline.</summary>
-    public static bool IsOnLaterTimeline(InstanceSnapshot server, InstanceSnapshot primary) =>
-        server.ServerId == primary.ServerId && TimelineOf(server) > TimelineOf(primary);
+    /// <summary>Whether a PostgreSQL server has another's system identifier and a later timeline.</summary>
+    public static bool IsOnLaterTimeline(InstanceSnapshot server, InstanceSnapshot other) =>
+        server.ServerId == other.ServerId && TimelineOf(server) > TimelineOf(other);
 
     /// <summary>Names the loss of a PostgreSQL primary that started with this as its next transaction ID.</summary>
     public static string DescribeLostXids(long first) => $"{XidPrefix}{first}";

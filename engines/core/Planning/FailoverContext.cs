@@ -84,7 +84,7 @@ sealed class FailoverContext
 
     /// <summary>Whether a standby cannot become a primary, because the old one came back without what it has.</summary>
     public bool IsOverwritten(ClusterMember member) =>
-        !OlderState.HasLostTimeline(Old, member.Snapshot)
+        !LostInheritance.HasLostTimeline(Old, member.Snapshot)
         && (
             Policy.Overwritten.Contains(member.Key)
             || (_isOldOutdated && (OlderState.IsOverwritten(member.Snapshot) || HasOnlyNewCommits(member)))

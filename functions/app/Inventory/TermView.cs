@@ -32,6 +32,7 @@ internal static class TermView
             {
                 SourceEnabled = true,
                 WaitForReplicaCount = plan?.SemiSyncWaitCount ?? snapshot.SemiSync.WaitForReplicaCount,
+                SynchronousStandbyNames = plan?.StandbyNames ?? snapshot.SemiSync.SynchronousStandbyNames,
             }
             : snapshot.SemiSync;
         return snapshot with
@@ -125,13 +126,11 @@ internal static class TermView
     }
 
     /// <summary>The value of <see cref="ClusterMember.LostAtRestart"/>, with a loss that only the term reveals.</summary>
-    /// <remarks>That ends when no member has the later timeline, as after pg_upgrade or a restore of the whole cluster.</remarks>
     public static string FindLost(ClusterMember member, IEnumerable<ClusterMember> members, ClusterState state) =>
-        state.Term is { IsProtected: true } term
+        state.Term is { IsProtected: true, Inherited.Length: > 0 } term
         && term.Key == member.Key
         && term.Precedes(member)
-        && OlderState.FindLostTimelines(member.Snapshot, term.Inherited) is { Length: > 0 } lost
-        && members.Any(other => OlderState.IsOnLaterTimeline(other.Snapshot, member.Snapshot))
+        && LostInheritance.Find(member, members, term.Inherited) is { Length: > 0 } lost
             ? lost
             : member.LostAtRestart;
 
@@ -198,7 +197,7 @@ internal static class TermView
     {
         var others = members.Where(member => member.Key != restarted.Key).ToList();
         var isReplaced =
-            state.Demoted.Any(demoted => demoted.Key == restarted.Key)
+            state.Demoted.Any(demoted => demoted.Key == restarted.Key && !demoted.ReturnedStale)
             && state.ActiveRecovery?.Code != AnalysisCode.OutdatedPrimary;
 
         // Unless its commits waited, its replicas may lack some that it still has, so an operator has to choose.

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
@@ -81,7 +82,7 @@ public sealed partial class AutoRebuild(
         {
             if (
                 !member.IsDemoted
-                && !MayHaveStaleWal(state, member)
+                && !MayHaveStaleWal(state, topology, member)
                 && !await IsRefusedAsync(topology, member, context.CancellationToken)
             )
             {
@@ -134,11 +135,22 @@ public sealed partial class AutoRebuild(
             .Where(member => RefusedReplicas.CannotRejoin(topology, member));
 
     // A standby that has streamed from a restored primary has other WAL at the same positions, which no probe shows.
-    private static bool MayHaveStaleWal(ClusterState state, ClusterMember suspect) =>
-        state.LastRecovery is { Code: AnalysisCode.OutdatedPrimary, Plan: { } plan } recovery
-        && suspect.Downtime is { Reason: Downtime.LostInRecovery }
-        && recovery.LostReplicas.Contains(suspect.Key)
-        && plan.Steps.Any(step => step.Kind == PlanStepKind.Repoint && step.Target == suspect.Key);
+    // It has also passed that WAL on to its own followers.
+    private static bool MayHaveStaleWal(ClusterState state, ClusterTopology topology, ClusterMember suspect)
+    {
+        if (state.LastRecovery is not { Code: AnalysisCode.OutdatedPrimary, Plan: { } plan } recovery)
+        {
+            return false;
+        }
+
+        var source = topology.SourceOf(suspect.Key)!;
+        return (CouldNotFollow(suspect.Key) && suspect.Downtime is { Reason: Downtime.LostInRecovery })
+            || (CouldNotFollow(source.Key) && OlderState.IsOnLaterTimeline(source.Snapshot, suspect.Snapshot));
+
+        bool CouldNotFollow(InstanceKey key) =>
+            recovery.LostReplicas.Contains(key)
+            && plan.Steps.Any(step => step.Kind == PlanStepKind.Repoint && step.Target == key);
+    }
 
     // Every manager without the store opens this rebuild. Under one ID, the agent runs each of its steps once.
     private static string DeriveUid(ClusterState state, InstanceKey key)

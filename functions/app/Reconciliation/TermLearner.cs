@@ -1,4 +1,5 @@
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Planning;
 using Ham4Db.Core.Protection;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Routing;
@@ -99,7 +100,7 @@ internal static class TermLearner
                 ? term with
                 {
                     Key = key,
-                    Inherited = key == term.Key ? term.Inherited : "",
+                    Inherited = key == term.Key ? term.Inherited : FindInherited(state, key),
                     Process = writer.Snapshot.StartedAt,
                     IsClosed = false,
                     OwedSince = null,
@@ -117,6 +118,17 @@ internal static class TermLearner
             && !term.OwesWritesTo(holder.Snapshot);
         return isOperatorsChoice ? term with { IsClosed = true, OwedSince = null } : term;
     }
+
+    // The candidate of an unfinished failover can be seen writable before that failover is resumed.
+    private static string FindInherited(ClusterState state, InstanceKey key) =>
+        state.LastRecovery is { Kind: RecoveryKind.DeadPrimary } failover
+        && state.Demoted.FirstOrDefault(demoted =>
+            demoted.Key == state.Term?.Key && demoted.RecoveryUid == failover.Uid
+        )
+            is { WasProtected: true } old
+        && old.Successor == key
+            ? old.PromotedAt
+            : "";
 
     private static bool IsCurrent(ClusterMember member, Term term) =>
         member.IsLastCheckValid

@@ -26,7 +26,21 @@ public class OlderStateTests
             IsSuperReadOnly = isFenced,
         };
 
-        Assert.Equal(lost, OlderState.FindLostTimelines(primary, "1:0/0-0/100,2:0/100-0/200,3:0/200-0/300"));
+        Assert.Equal(lost, LostInheritance.FindLostTimelines(primary, "1:0/0-0/100,2:0/100-0/200,3:0/200-0/300"));
+    }
+
+    [Theory]
+    [InlineData("1:1-10", "1:1-10,2:1-5", "2:1-5")]
+    [InlineData("1:1-10,2:1-5", "1:1-10,2:1-5", "")]
+    [InlineData("1:1-10", "1:1-10", "")] // The whole cluster was restored.
+    public void A_restarted_primary_must_have_what_its_predecessor_wrote(string held, string onReplica, string lost)
+    {
+        var members = TestFleet.Oracle(1).Has(held, 1).Has(onReplica, 2).Received(onReplica, 2).Topology.Members;
+        var primary = members[TestFleet.Key(1)] with { RestartedReadOnly = true };
+
+        var found = LostInheritance.Find(primary, members.Values, TestFleet.Expand("1:1-10,2:1-5"));
+
+        Assert.Equal(TestFleet.Expand(lost), found);
     }
 
     /// <summary>Server 1 now, what others had before it started, and what of its own it lacks.</summary>

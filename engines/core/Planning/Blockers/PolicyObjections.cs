@@ -194,7 +194,14 @@ static class PolicyObjections
 
     // Every server has shown all that it has, so a refusal would only prolong the outage. The loss is reported as possible.
     static bool IsNothingLeftToWaitFor(FailoverContext context) =>
-        context.IsOldProtectedAndStale
+        (
+            context.IsOldProtectedAndStale
+            || context
+                is {
+                    Policy.IsOldPrimaryReverted: true,
+                    Old: { HoldsProtectedTerm: true, Key.Engine: DatabaseEngine.MySql }
+                }
+        )
         && context.Topology.SiteOf(context.Old).All(member => member.IsLastCheckValid || member.Key == context.Old.Key)
         && LossEstimate.FindAbsent(context).Count == 0
         && new Acknowledgers(context).FindUntold().Count == 0;

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Sites;
 
 namespace Ham4Db.Core.Planning;
 
@@ -151,20 +152,28 @@ sealed class Acknowledgers
     bool MayHaveJoined(ClusterMember member) =>
         _old.HoldsProtectedTerm
         && !member.HasDeparted
+        && !IsLeftOutByName(member)
         && (!member.IsLastCheckValid || (member.IsKeptDown() && !HasNothingMore(member)))
         && MayHaveReturned(member);
+
+    // A move adds no standby to a managed list.
+    bool IsLeftOutByName(ClusterMember member) =>
+        _primary.SemiSync.SynchronousStandbyNames.Contains(ManagedStandbyNames.Marker, StringComparison.Ordinal)
+        && member is { IsUnseen: false, Snapshot.SemiSync.StandbyName.Length: > 0 }
+        && !IsWaitedFor(member);
 
     // The failover locks such a standby out like any other, and then compares it again.
     bool HasNothingMore(ClusterMember rejoining) =>
         rejoining is { IsLastCheckValid: true, Snapshot.Condition.RejoiningAt: { } position }
         && _direct.Any(member => member.IsLastCheckValid && member.Snapshot.Replication?.Read.Position >= position);
 
-    // The name of a standby that was never seen is unknown.
+    // The name of a standby that was never seen is unknown, and a managed list may have grown since the last probe.
     bool IsWaitedFor(ClusterMember member) =>
         NamesStandbys && !member.IsUnseen
             ? StandbyNames
                 .Parse(_primary.SemiSync.SynchronousStandbyNames)
                 .Includes(member.Snapshot.SemiSync.StandbyName)
+                || (ManagedStandbyNames.AreUsedBy(_old) && member.MayAcknowledge(_old))
             : member.Snapshot.SemiSync is { ReplicaEnabled: true } or { ReplicaActive: true }
                 || member.FindReplicaSide(_old) == true;
 

@@ -18,7 +18,7 @@ static class StarvedPrimary
         // Its new WAL reuses the positions of what it lost. A standby that has acknowledged any of it speaks for itself.
         if (logged is WalSet && context.Old.LostAtRestart.Length > 0 && AlwaysWaits(context.Old.Snapshot))
         {
-            return OlderState.IsFromEarlierTerm(context.Old)
+            return LostInheritance.IsFromEarlierTerm(context.Old)
                 ? WalSet.Parse(context.Old.InheritedGtidSet)
                 : GtidSet.Empty(logged.Kind);
         }

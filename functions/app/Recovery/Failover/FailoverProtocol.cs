@@ -87,6 +87,8 @@ public sealed class FailoverProtocol(
                 {
                     return prepared;
                 }
+
+                seen = seen with { HasIsolated = true };
             }
         }
         catch (RecoveryStoppedException exception)

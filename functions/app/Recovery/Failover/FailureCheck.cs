@@ -1,3 +1,4 @@
+using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
@@ -189,8 +190,18 @@ public sealed class FailureCheck(
             return seen.Refuse($"{blocker.Reason} Nothing was changed.");
         }
 
-        return seen.Plan.IsExecutable ? null : seen.Refuse(seen.Plan.ExplainBlockers());
+        return seen.Plan.IsExecutable || IsolatesWhileWaiting(request, seen)
+            ? null
+            : seen.Refuse(seen.Plan.ExplainBlockers());
     }
+
+    // A standby that reconnects to a stale primary overwrites its WAL, so it must be cut off while another is missing.
+    private static bool IsolatesWhileWaiting(RecoveryRequest request, FailureObservation seen) =>
+        request is { Code: AnalysisCode.OutdatedPrimary, IsReverted: false, Primary.Engine: DatabaseEngine.PostgreSql }
+        && seen.Plan.Candidate is not null
+        && seen.Plan.Blockers.All(blocker => blocker.Code == BlockerCode.UnreachableSibling)
+        && seen.Topology.Members[seen.Plan.OldPrimary].HoldsProtectedTerm
+        && seen.Topology.ReplicasOf(seen.Plan.OldPrimary).Any(Witnesses.CannotConnect);
 
     private static StepResult VerifyDead(FailureObservation seen, InstanceKey failed)
     {

@@ -140,7 +140,7 @@ public sealed class PrimaryIsolation(
             .Select(s => seen.Topology.Members[s.Target])
             .Where(m => m.Snapshot.Replication?.Receiver != ReplicationThreadState.Stopped);
         return Task.WhenAll(
-            replicas.Select(m => StopReceiverAsync(input, m.Key, LimitFor(m), receivers, cancellationToken))
+            replicas.Select(m => StopReceiverAsync(input, m.Key, LimitFor(m), seen, receivers, cancellationToken))
         );
 
         // A failover does not need a standby site, and must not wait long for one that has just failed.
@@ -154,6 +154,7 @@ public sealed class PrimaryIsolation(
         RecoveryStepInput input,
         InstanceKey key,
         TimeSpan limit,
+        FailureObservation seen,
         StoppedReceivers receivers,
         CancellationToken cancellationToken
     )
@@ -161,7 +162,10 @@ public sealed class PrimaryIsolation(
         using var deadline = new Deadline(limit, time, cancellationToken);
         try
         {
-            await using var replica = await sessions.OpenAsync(input.Ticket, key, deadline.Token);
+            // A session that timed out in a partition still holds its lock there.
+            await using var replica = seen.HasIsolated
+                ? await sessions.ReplaceAsync(input.Ticket, key, deadline.Token)
+                : await sessions.OpenAsync(input.Ticket, key, deadline.Token);
 
             // Overwritten WAL cannot be detected after the receiver has stopped.
             if (input.Request is { Code: AnalysisCode.OutdatedPrimary, IsReverted: false })
@@ -170,6 +174,13 @@ public sealed class PrimaryIsolation(
                 if (OlderState.IsOverwritten(snapshot))
                 {
                     receivers.MarkOverwritten(key);
+
+                    // The next attempt must see that too.
+                    if (!seen.Plan.IsExecutable)
+                    {
+                        receivers.MarkFailed(key);
+                        return;
+                    }
                 }
             }
 

@@ -27,12 +27,15 @@ public sealed class OldPrimaryHistory(FleetStore store, RejoinByPosition byPosit
     public async Task<string?> FindStaleStartAsync(
         IUncheckedSession old,
         InstanceSnapshot mine,
+        InstanceSnapshot primary,
         DemotedInstance demotion,
         CancellationToken cancellationToken
     )
     {
         var began = mine.IsReplica ? await ReadBeginningAsync(old, mine, demotion, cancellationToken) : "";
-        return began.Length > 0 && OlderState.StillLacksOwn(mine, began, demotion.PromotedAt) ? began : null;
+        return began.Length > 0 && OlderState.StillLacksOwn(mine, began, demotion.PromotedAt, primary.BinlogState)
+            ? began
+            : null;
     }
 
     /// <summary>The loss that a PostgreSQL server proves, in words; empty without proof.</summary>

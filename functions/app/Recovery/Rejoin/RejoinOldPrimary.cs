@@ -219,7 +219,10 @@ public sealed class RejoinOldPrimary(
             }
 
             // A replica skips events with its own server_id, so a restored server must fetch those before any others.
-            if (!isFetching && await history.FindStaleStartAsync(old, mine, demotion, cancellationToken) is { } began)
+            if (
+                !isFetching
+                && await history.FindStaleStartAsync(old, mine, theirs, demotion, cancellationToken) is { } began
+            )
             {
                 await server.ApplyAsync(session => session.StopReplicationAsync(cancellationToken), cancellationToken);
                 mine = await old.ProbeAsync(cancellationToken);
