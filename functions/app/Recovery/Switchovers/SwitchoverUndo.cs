@@ -161,7 +161,11 @@ public sealed class SwitchoverUndo(
         var (key, old) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
         if (await TryReinstateAsync(input, claim, client))
         {
-            await ReopenAsync(input, claim);
+            // The old primary's agent suspends it, even during its start, until a replica renews its write lease.
+            var movingBack = input.Plan.Switchover is { ShutsDown: true }
+                ? MoveBackAsync(input, cause: "")
+                : Task.CompletedTask;
+            await Task.WhenAll(ReopenAsync(input, claim), movingBack);
             return null;
         }
 
