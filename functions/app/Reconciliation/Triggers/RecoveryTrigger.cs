@@ -287,7 +287,7 @@ public sealed class RecoveryTrigger(
         if (
             request.Kind == RecoveryKind.ReadOnlyPrimary
             && terms.MayBeUnlearned()
-            && HasAcknowledger(request, topology)
+            && MayHaveAcknowledger(request, topology)
         )
         {
             return new PlanBlocker(
@@ -308,8 +308,13 @@ public sealed class RecoveryTrigger(
         return gate.Refuse(request, topology);
     }
 
-    private static bool HasAcknowledger(RecoveryRequest request, ClusterTopology topology) =>
-        topology.ReplicasOf(request.Primary).Any(replica => replica.Snapshot.SemiSync.ReplicaEnabled);
+    // A primary that has just restarted is discovered without its replicas.
+    private bool MayHaveAcknowledger(RecoveryRequest request, ClusterTopology topology) =>
+        terms.Undiscovered.Count > 0
+        || topology
+            .ReplicasOf(request.Primary)
+            .Append(topology.Members[request.Primary])
+            .Any(member => member.Snapshot.SemiSync.ReplicaEnabled);
 
     private static bool AwaitsItsCopy(ClusterTopology topology, InstanceKey primary) =>
         RebuildRules.IsPausedForCopy(topology.Members[primary])
