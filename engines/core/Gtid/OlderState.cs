@@ -220,14 +220,10 @@ public static class OlderState
     /// Whether a PostgreSQL server runs as a primary on a timeline that the cluster had left before that server started.
     /// A promotion begins a new timeline, so only a copy from before the change of primary does that.
     /// </summary>
-    public static bool IsOnAbandonedTimeline(
-        InstanceSnapshot server,
-        InstanceSnapshot primary,
-        DateTimeOffset leftAt
-    ) =>
-        server is { Key.Engine: DatabaseEngine.PostgreSql, Replication: null }
+    public static bool IsOnAbandonedTimeline(ClusterMember member, InstanceSnapshot primary, DateTimeOffset leftAt) =>
+        member.Snapshot is { Key.Engine: DatabaseEngine.PostgreSql, Replication: null } server
         && server.ServerId == primary.ServerId
-        && server.FindStart() > leftAt
+        && member.FindStart() > leftAt
         && TimelineOf(server) is > 0 and var timeline
         && timeline < TimelineOf(primary);
 

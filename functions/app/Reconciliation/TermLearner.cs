@@ -80,7 +80,7 @@ internal static class TermLearner
         bool IsRestoredPrimary(ClusterMember member) =>
             state.Desired.Find(member.Key) is not { HasDeparted: true }
             && Departures.IsAlone(topology, member)
-            && OlderState.IsOnAbandonedTimeline(member.Snapshot, primary, leftAt);
+            && OlderState.IsOnAbandonedTimeline(member, primary, leftAt);
     }
 
     // No failure leads to this, because a server gets its durability before it gets writes.
