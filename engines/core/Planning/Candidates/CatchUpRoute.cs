@@ -24,7 +24,7 @@ sealed record CatchUpRoute(IReadOnlyList<(InstanceKey Source, GtidSet Reached)> 
 
     /// <summary>
     /// The route to the previous primary, if its successor has failed before any replica had what it inherited; otherwise
-    /// null. The candidate also gets commits that were never acknowledged, which nothing has contradicted yet.
+    /// null. That server must have nothing else, or the fetch would make the candidate diverge from the failed primary.
     /// </summary>
     /// <param name="context">The failover.</param>
     /// <param name="candidate">The candidate.</param>
@@ -58,7 +58,8 @@ sealed record CatchUpRoute(IReadOnlyList<(InstanceKey Source, GtidSet Reached)> 
         {
             if (
                 GtidSet.TryParse(held.Kind, former.Snapshot.ExecutedGtidSet, out var offer)
-                && HasWritten(former, offer, inherited)
+                && offer.Contains(inherited)
+                && inherited.Contains(offer)
                 && CanServe(context, candidate, held, former, offer)
             )
             {
@@ -80,14 +81,6 @@ sealed record CatchUpRoute(IReadOnlyList<(InstanceKey Source, GtidSet Reached)> 
                 Snapshot: { IsReplica: false, IsReadOnly: true }
             }
         && (former.Key.Engine == DatabaseEngine.MySql || former.Snapshot.IsSuperReadOnly);
-
-    // A higher MariaDB position may belong to another history.
-    static bool HasWritten(ClusterMember former, GtidSet offer, GtidSet inherited) =>
-        offer.Contains(inherited)
-        && (
-            inherited is not MariaDbGtidSet positions
-            || positions.WithoutServers(new HashSet<long> { former.Snapshot.ServerNumber }).IsEmpty
-        );
 
     static (InstanceKey Source, GtidSet Reached)? BestStop(
         FailoverContext context,

@@ -248,11 +248,11 @@ public sealed class UndoFailover(
                 && m is { RefusesConnections: false, Snapshot.IsReplica: true }
             );
 
-        // A candidate that has caught up from a sibling would stay below it, where it acknowledges no commit.
+        // A candidate that has caught up from another server would stay below it, where it acknowledges no commit.
         var fetching = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.CatchUp, cancellationToken);
         var moved = replicas
             .Intersect(fetching)
-            .Where(key => !mayHaveSuccessor && IsBelowSibling(input, topology, key))
+            .Where(key => !mayHaveSuccessor && IsBelowDonor(input, topology, key))
             .ToList();
 
         // These must never connect to the candidate again.
@@ -300,11 +300,11 @@ public sealed class UndoFailover(
         return staysClosed && OlderState.HasLostTransactions(topology, old, input.Request.Process);
     }
 
-    private static bool IsBelowSibling(RecoveryStepInput input, ClusterTopology topology, InstanceKey key) =>
+    private static bool IsBelowDonor(RecoveryStepInput input, ClusterTopology topology, InstanceKey key) =>
         topology.Members[key].Snapshot.Replication is { UsesGtid: true }
         && input.Request.Replicas.Contains(key)
         && topology.SourceOf(key) is { } source
-        && input.Request.Replicas.Contains(source.Key);
+        && (input.Request.Replicas.Contains(source.Key) || (source.IsDemoted && source.Key != input.Request.Primary));
 
     private static bool IsStranded(ClusterTopology topology, InstanceKey candidate) =>
         topology.Members.GetValueOrDefault(candidate)
