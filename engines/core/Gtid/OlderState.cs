@@ -64,7 +64,7 @@ public static class OlderState
         // responds may have become writable after its snapshot.
         var isClosed = primary.IsLastCheckValid && now.IsReadOnly;
 
-        // Only a backup makes a primary a replica again. An openGauss boot script can do that without a loss.
+        // A primary that restarts as a replica is presumed restored, except on openGauss, whose boot script can cause that.
         var isRestored = primary is { BeforeReverting: not null, Key.Engine: not DatabaseEngine.OpenGauss };
         return isRestored
             || primary.LostAtRestart.Length > 0
