@@ -36,6 +36,7 @@ internal sealed class Round(Scenario scenario, Detail detail, Sabotage sabotage 
         {
             Trace = $"{scheduler.Trace:x16}",
             Steps = scheduler.Steps,
+            DelaySeconds = judge.LongestDelay.TotalSeconds,
             SimulatedSeconds = scheduler.Now.TotalSeconds,
             Transcript = detail == Detail.None ? [] : _world.Transcript.ConvertAll(Format),
         };

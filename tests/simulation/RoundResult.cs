@@ -13,6 +13,9 @@ internal sealed record RoundResult(int Seed, SimEngine Engine, bool IsProtected,
 
     public double SimulatedSeconds { get; init; }
 
+    /// <summary>See <see cref="OutageRule.LongestDelay"/>.</summary>
+    public double DelaySeconds { get; init; }
+
     public IReadOnlyList<string> Transcript { get; init; } = [];
 
     /// <summary>What the API showed after a verbose round with a violation.</summary>

@@ -209,6 +209,7 @@ public static class ServiceRegistration
         services.AddSingleton<AgentUndo>();
         services.AddSingleton<SwitchoverPromotion>();
         services.AddSingleton<InstanceRepair>();
+        services.AddSingleton<Reopening>();
         services.AddSingleton<LostReplicaDetacher>();
         services.AddSingleton<RepointReplicas>();
         services.AddAgents();

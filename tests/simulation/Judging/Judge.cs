@@ -41,6 +41,8 @@ internal sealed class Judge : IDisposable
 
     public Truth Truth { get; }
 
+    public TimeSpan LongestDelay => _outages.LongestDelay;
+
     private Scheduler Scheduler => Truth.World.Scheduler;
 
     /// <summary>Waits until the managers know the whole cluster and its protection, and begins to watch.</summary>

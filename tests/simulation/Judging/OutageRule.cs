@@ -19,6 +19,9 @@ internal sealed class OutageRule(Truth truth)
 
     private TimeSpan? _possibleSince;
 
+    /// <summary>The longest time for which writes stayed stopped although a manager reached a majority.</summary>
+    public TimeSpan LongestDelay { get; private set; }
+
     public void OnTick()
     {
         var outage = truth.Now - truth.LastCommitAt;
@@ -35,7 +38,9 @@ internal sealed class OutageRule(Truth truth)
         }
 
         _possibleSince = CouldWrite() ? _possibleSince ?? truth.Now : null;
-        if (truth.Now - _possibleSince > truth.Setup.Tolerance + Recovery)
+        var delay = truth.Now - (_possibleSince ?? truth.Now);
+        LongestDelay = delay > LongestDelay ? delay : LongestDelay;
+        if (delay > truth.Setup.Tolerance + Recovery)
         {
             truth.Report(
                 ViolationKind.LongOutage,

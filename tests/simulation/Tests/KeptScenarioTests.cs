@@ -51,6 +51,15 @@ public sealed class KeptScenarioTests(SharedPlayer shared) : IClassFixture<Share
             );
     }
 
+    [Fact]
+    public void Commits_return_with_a_rebooted_primary_although_its_replicas_keep_their_old_connections()
+    {
+        var scenario = Scenario.Read(Sources.PathOf("kept/primary-reboots-within-the-tolerance.json"));
+
+        // Its host is off for 4 s, and the delay counts from the third second of the outage.
+        Assert.InRange(shared.Player.Play(scenario).DelaySeconds, 1, 5.5);
+    }
+
     // The judge demands no writes while no manager runs, so this scenario needs an assertion of its own.
     [Fact]
     public void Standbys_resume_a_suspended_primary_without_a_manager()

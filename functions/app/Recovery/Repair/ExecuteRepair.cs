@@ -17,6 +17,7 @@ public sealed class ExecuteRepair(
     EpochSessionFactory guard,
     ReplicaMover mover,
     InstanceRepair instances,
+    Reopening reopening,
     Ham4DbOptions options
 )
 {
@@ -106,21 +107,16 @@ public sealed class ExecuteRepair(
                 return MoveResult.Moved;
             }
 
-            await using var instance = await guard.OpenAsync(input.Ticket, step.Target, cancellationToken);
-            if (
-                step.Kind == PlanStepKind.MakeWritable
-                && await WhyNotWritableAsync(input, cancellationToken) is { } reason
-            )
+            if (step.Kind == PlanStepKind.MakeWritable)
             {
-                return new MoveResult(reason, IsLost: true);
+                return await reopening.RunAsync(input, step, claim!, cancellationToken);
             }
+
+            await using var instance = await guard.OpenAsync(input.Ticket, step.Target, cancellationToken);
             await instance.ChangeAsync(
                 NameOf(step.Kind),
                 step.Description,
-                session =>
-                    step.Kind == PlanStepKind.MakeWritable
-                        ? GrantAsync(instance, input.Plan!, claim!, cancellationToken)
-                        : ChangeAsync(session, step, cancellationToken),
+                session => ChangeAsync(session, step, cancellationToken),
                 cancellationToken
             );
             return MoveResult.Moved;
@@ -130,19 +126,6 @@ public sealed class ExecuteRepair(
         {
             return new MoveResult(exception.Message, IsLost: true);
         }
-    }
-
-    // A restart since the plan was made has discarded the settings that the plan relies on.
-    private static async Task GrantAsync(
-        EpochSession primary,
-        RecoveryPlan plan,
-        PrimaryClaim claim,
-        CancellationToken cancellationToken
-    )
-    {
-        var reopening = await primary.ReadReopeningAsync(cancellationToken);
-        var commits = reopening == CommitSettings.Unchanged ? CommitSettings.Of(plan) : reopening;
-        await WriteAccess.GrantAsync(primary, new WriteGrant(commits, claim.EnsureAsync), cancellationToken);
     }
 
     private async Task ChangeAsync(IInstanceSession session, PlanStep step, CancellationToken cancellationToken)
@@ -189,29 +172,12 @@ public sealed class ExecuteRepair(
             : $"{step.Target} replicates from {source?.ToString() ?? "nobody"} now and not from {input.Plan.OldPrimary}: another operator moved it. It was left there.";
     }
 
-    // The plan may be old, especially in a second run, so the cluster is probed once more.
-    private async Task<string?> WhyNotWritableAsync(RecoveryStepInput input, CancellationToken cancellationToken)
-    {
-        var topology = await reader.ProbeAsync(
-            input.Ticket.ClusterId,
-            ProbeTimeouts.Patient,
-            dead: null,
-            cancellationToken,
-            isWithoutDemoted: true
-        );
-        var blockers = RecoveryPlanner.PlanReadOnlyPrimary(topology, input.Plan!.OldPrimary).Blockers;
-        return blockers.All(b => b.Code == BlockerCode.AlreadyWritable)
-            ? null
-            : string.Join(' ', blockers.Select(b => b.Reason));
-    }
-
     private static string NameOf(PlanStepKind kind) =>
         kind switch
         {
             PlanStepKind.WaitForApply => RecoveryTimeline.WaitForApply,
             PlanStepKind.DisableSemiSyncSource => "disable-semi-sync-source",
             PlanStepKind.EnableSemiSyncReplica => "enable-semi-sync-replica",
-            PlanStepKind.DisableSemiSyncReplica => "disable-semi-sync-replica",
-            _ => "make-writable",
+            _ => "disable-semi-sync-replica",
         };
 }
