@@ -33,6 +33,11 @@ internal sealed class SimulateCommand : Command
     {
         Description = "Skips the seeds of unprotected clusters.",
     };
+    private readonly Option<bool> _unprotected = new("--unprotected")
+    {
+        Description = "Skips the seeds of protected clusters.",
+    };
+
     private readonly Option<bool> _first = new("--first") { Description = "Stops at the first violation." };
     private readonly Option<int[]> _only = new("--only")
     {
@@ -54,7 +59,20 @@ internal sealed class SimulateCommand : Command
     public SimulateCommand()
         : base("simulate", "Plays the rounds that consecutive seeds draw. The exit code is 1 after any violation.")
     {
-        Option[] options = [_seed, _rounds, _jobs, _engine, _faults, _protected, _first, _only, _vary, _transcripts];
+        Option[] options =
+        [
+            _seed,
+            _rounds,
+            _jobs,
+            _engine,
+            _faults,
+            _protected,
+            _unprotected,
+            _first,
+            _only,
+            _vary,
+            _transcripts,
+        ];
         Array.ForEach(options, Options.Add);
         SetAction(Run);
     }
@@ -104,7 +122,7 @@ internal sealed class SimulateCommand : Command
         var transcripts = arguments.GetValue(_transcripts);
         if (!seeds.Take(SearchedSeeds).Select(draw).Any(IsWanted))
         {
-            Console.Error.WriteLine("No seed matches --engine, --fault and --protected.");
+            Console.Error.WriteLine("No seed matches --engine, --fault, --protected and --unprotected.");
             return SimulatorCommands.BadInput;
         }
 
@@ -136,7 +154,7 @@ internal sealed class SimulateCommand : Command
         bool IsWanted(Scenario scenario) =>
             (engine is null || scenario.Setup.Engine == engine)
             && (kinds.Length == 0 || scenario.Faults.Any(fault => kinds.Contains(fault.Kind)))
-            && (!arguments.GetValue(_protected) || scenario.Setup.IsProtected);
+            && !arguments.GetValue(scenario.Setup.IsProtected ? _unprotected : _protected);
 
         void Report(RoundResult result)
         {

@@ -132,12 +132,20 @@ public sealed class RejoinReplica(
             }
             var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
             if (
-                state.Term is { IsProtected: true }
-                && await StreamsFromFormerPrimaryAsync(mine, source, cancellationToken)
+                MayAcknowledgeRival(topology, mine, theirs)
+                || (
+                    state.Term is { IsProtected: true }
+                    && await StreamsFromFormerPrimaryAsync(mine, source, cancellationToken)
+                )
             )
             {
-                // The comparison needs a final position.
-                await replica.ApplyAsync(session => session.StopReceiverAsync(cancellationToken), cancellationToken);
+                // The former primary must complete no further commit, and the comparison needs a final position.
+                await replica.ChangeAsync(
+                    RecoveryTimeline.StopReceiver,
+                    $"Stop {key} receiving from {source}.",
+                    session => session.StopReceiverAsync(cancellationToken),
+                    cancellationToken
+                );
                 mine = await replica.Session.ProbeAsync(cancellationToken);
             }
 
@@ -184,6 +192,22 @@ public sealed class RejoinReplica(
             return $"{key} does not follow {primary}: {exception.Message}";
         }
     }
+
+    // Only the lack of replicas keeps a former primary that cannot be fenced from committing beside its successor.
+    // Without GTIDs, a replica needs its receiver to reach the position from which it can follow.
+    private static bool MayAcknowledgeRival(
+        ClusterTopology topology,
+        InstanceSnapshot replica,
+        InstanceSnapshot successor
+    ) =>
+        replica
+            is {
+                Key.Engine: not DatabaseEngine.OpenGauss,
+                Replication: { UsesGtid: true, IsConnected: true, Applier: ReplicationThreadState.Running }
+            }
+        && !successor.IsReadOnly
+        && topology.SourceOf(replica.Key) is { IsUnfenced: true } rival
+        && ClusterTopology.CommitsWait(rival.Snapshot);
 
     // The term says what a protected primary has at least, even if it has failed since its promotion.
     private async Task<InstanceSnapshot?> ReadPrimaryAsync(
