@@ -54,7 +54,7 @@ public static class Differences
             !isStopped
             || topology.SourceOf(key) is not { IsDemoted: false }
             // A stale primary would overwrite what only its replicas have, or commit with one that is as old.
-            || topology.Primary is { HoldsProtectedTerm: true, LostAtRestart.Length: > 0, Snapshot.IsReadOnly: true }
+            || topology.Primary is { LostAtRestart.Length: > 0, Snapshot.IsReadOnly: true }
             || !topology.IsDescendantOf(key, topology.Primary!.Key)
         )
         {
