@@ -68,29 +68,8 @@ public sealed class FailoverCommandTests
     [Fact]
     public async Task A_known_loss_is_refused_until_the_operator_runs_the_command_that_the_refusal_names()
     {
-        await using var fleet = await Fleet.StartAsync(
-            new() { Layout = new([-1, 0]), SemiSync = false },
-            options =>
-                options with
-                {
-                    InstancePollSeconds = 1,
-                    RecoverMasterClusterFilters = [],
-                    DataLossPolicy = DataLossPolicy.Require,
-                },
-            Cancelled
-        );
-        await fleet.Server(1).ExecuteAsync("STOP SLAVE IO_THREAD", Cancelled);
-        await fleet.Server(0).ExecuteAsync("CREATE DATABASE lost", Cancelled);
-        await fleet.WaitForAsync("the manager has seen the commit", async () =>
-            (await fleet.Store.Members.ListAsync(fleet.ClusterId, Cancelled))
-                .DistinctBy(member => member.Snapshot.ExecutedGtidSet)
-                .Count() == 2
-        );
-        fleet.Server(0).Kill();
-        await fleet.Server(1).ExecuteAsync("START SLAVE IO_THREAD", Cancelled);
-        await fleet.WaitForAsync("the primary is found dead", async () =>
-            (await RunAsync(fleet, "analysis")).Contains("DeadMaster ", StringComparison.Ordinal)
-        );
+        await using var fleet = await KnownLoss.StartPairAsync(Cancelled);
+        await KnownLoss.CauseAsync(fleet, Cancelled);
 
         await RunAsync(fleet, $"failover {fleet.ClusterId} --force", ExitCodes.Refused);
         var refused = Assert.Single(await fleet.Store.Recoveries.ListAsync(Cancelled).ToListAsync(Cancelled));

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Topologies;
 using Ham4Db.Web.Tests.Support;
@@ -229,6 +230,25 @@ public sealed class LiveTests(Chromium chromium)
         await Assertions.Expect(visit.Text("Done", exact: true)).ToBeVisibleAsync(Patiently);
         Assert.NotEqual((fleet.Key(0).Host, fleet.Key(0).Port), await fleet.FindPrimaryAsync(Cancelled));
         Assert.Equal([], visit.Problems);
+    }
+
+    [Fact]
+    public async Task A_known_loss_can_be_accepted_before_a_manual_failover()
+    {
+        await using var fleet = await KnownLoss.StartPairAsync(Cancelled);
+        await KnownLoss.CauseAsync(fleet, Cancelled);
+        await using var visit = await chromium.VisitAsync($"http://{fleet.Options.ListenAddress}");
+        await visit.Page.GotoAsync($"/ui/clusters/{fleet.ClusterId}/plan");
+
+        await visit.Page.GetByLabel("Accept this data loss").CheckAsync();
+        await visit.Page.GetByLabel($"Type {fleet.Key(0)} to confirm").FillAsync(fleet.Key(0).ToString());
+        await visit.Button("Recover now").ClickAsync();
+
+        await fleet.WaitForAsync("the recovery has ended", async () =>
+            (await fleet.StateAsync()).LastRecovery is not null
+        );
+        var recovery = (await fleet.StateAsync()).LastRecovery!;
+        Assert.Equal((fleet.Key(1), LossVerdict.Known), (recovery.Successor, recovery.Plan!.Loss.Verdict));
     }
 
     private static ILocator Node(IPage page, InstanceKey key) => page.Locator($".instance-node[data-instance='{key}']");

@@ -116,8 +116,10 @@ export const useMeasurements = (key: T.InstanceKey) =>
 export const useWork = () => useQuery({ queryKey: ['work'], queryFn: ({ signal }) => get<T.WorkView>('/work', signal), refetchInterval: 5_000 });
 
 /** Why the service refuses what is about to be asked for, before it is asked for. */
-export const useRefusal = (path: string, body: unknown, enabled: boolean) =>
-  useQuery({ queryKey: ['refusal', path, body], queryFn: ({ signal }) => dryRun<unknown>(path, body, signal), enabled, retry: false, staleTime: 2_000 }).error?.message ?? null;
+export const useRefusal = (path: string, body: unknown, enabled: boolean) => useDryRun(path, body, enabled).error?.message ?? null;
+
+export const useDryRun = <Plan>(path: string, body: unknown, enabled: boolean, refetchInterval: number | false = false) =>
+  useQuery({ queryKey: ['refusal', path, body], queryFn: ({ signal }) => dryRun<Plan>(path, body, signal), enabled, refetchInterval, retry: false, staleTime: 2_000 });
 
 export const useAnalysisChanges = (page: number, filter: Record<string, string>, enabled = true) =>
   useQuery({

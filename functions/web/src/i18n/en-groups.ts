@@ -24,6 +24,7 @@ export const groups = {
   'recover.force': 'Force failover (primary may still be running)',
   'recover.help': 'Runs this plan, even if automatic recovery is off or blocked.',
   'recover.forceHelp': 'A forced failover fences the primary if it can, then replaces it. Transactions that only it has are lost.',
+  'recover.acceptLoss': 'Accept this data loss',
   'recover.title': 'Recover manually',
   'kind.deadPrimary': 'failover',
   'kind.plannedTakeover': 'switchover',

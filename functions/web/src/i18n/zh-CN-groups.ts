@@ -26,6 +26,7 @@ export const groupsZhCN: Record<keyof typeof groups, string> = {
   'recover.force': '强制切换（主库可能仍在运行）',
   'recover.help': '即使自动恢复已关闭或被阻止，也按此计划执行。',
   'recover.forceHelp': '先尽可能隔离主库，再替换它，即使它可能还存活。只有它才有的数据会丢失。',
+  'recover.acceptLoss': '接受此数据丢失',
   'recover.title': '手动恢复',
   'kind.deadPrimary': '故障切换',
   'kind.plannedTakeover': '计划内切换',
