@@ -199,10 +199,25 @@ public static class SharedStorage
         return isOvertaken ? merged with { ActiveRecovery = theirs.ActiveRecovery, Work = theirs.Work } : merged;
     }
 
-    private static string Settle(string table, MergedRow row, string manager) =>
-        table == FleetTables.Decisions
-            ? FleetJson.Write(Settled(DropEndedWork(DropOvertaken(KeepPromotion(row), row), row, manager)))
-            : row.Merged;
+    // A manager that gives up a recovery ends its demotion, although another manager may have continued that recovery.
+    private static ClusterState KeepRunningDemotions(ClusterState merged, MergedRow row)
+    {
+        var running = Read(row.Ours)
+            .Demoted.Concat(Read(row.Theirs).Demoted)
+            .Where(demoted => demoted.RecoveryUid == merged.ActiveRecovery?.Uid);
+        return merged with { Demoted = [.. merged.Demoted.UnionBy(running, demoted => demoted.Key)] };
+    }
+
+    private static string Settle(string table, MergedRow row, string manager)
+    {
+        if (table != FleetTables.Decisions)
+        {
+            return row.Merged;
+        }
+
+        var merged = DropEndedWork(DropOvertaken(KeepPromotion(row), row), row, manager);
+        return FleetJson.Write(Settled(KeepRunningDemotions(merged, row)));
+    }
 
     private static ClusterState Read(string? json) => json is null ? new() : FleetJson.Read<ClusterState>(json);
 
