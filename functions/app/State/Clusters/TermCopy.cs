@@ -124,9 +124,9 @@ public static class TermCopy
     }
 
     // Any number of later recoveries cannot make up for a promotion that their manager has missed.
-    // A new store's failed recoveries raise its epoch too, but have decided nothing.
+    // A new store's recoveries raise its epoch too, but have decided nothing until they have a plan.
     private static (long Promotion, bool HasDecided, (long, long) Version) RankOf(ClusterState state) =>
-        (PromotionOf(state), state.TermRevision > 0 || FindOpenChange(state) is not null, VersionOf(state));
+        (PromotionOf(state), state.TermRevision > 0 || FindOpenChange(state)?.Plan is not null, VersionOf(state));
 
     // The manager that ran the change has undone it, and the decisions still have it as running or in doubt.
     private static bool HasEnded(ClusterState copy, ClusterState state) =>
