@@ -22,6 +22,7 @@ public static class ClusterScope
             .AddScoped<HangCheck>()
             .AddScoped<OutageEvidence>()
             .AddScoped<DemotionReview>()
+            .AddScoped<FencedStarts>()
             .AddScoped<ClusterEvaluation>()
             .AddScoped<RecoveryTrigger>()
             .AddScoped<OwnerPrecedence>()

@@ -19,6 +19,7 @@ public sealed class DemotionReview(
     TopologyReader reader,
     FleetStore store,
     WriteFence fence,
+    FencedStarts fencedStarts,
     StartThrottle starts,
     Ham4DbOptions options,
     ILogger<DemotionReview> logger
@@ -41,7 +42,7 @@ public sealed class DemotionReview(
         }
 
         HoldAbsent(topology, state);
-        StartStopped(topology, state);
+        await fencedStarts.RunAsync(topology, cancellationToken);
 
         // The undo of a switchover also restores its candidate and the replicas that it has moved.
         if (
@@ -161,41 +162,6 @@ public sealed class DemotionReview(
             }
         }
     }
-
-    // A former primary that was stopped for its rejoin can neither vote nor show that it has no commit of its successor.
-    private void StartStopped(ClusterTopology topology, ClusterState state)
-    {
-        if (
-            state is not { Term: { IsProtected: true } term, AreRecoveriesDisabled: false }
-            || topology.Members.GetValueOrDefault(term.Key) is not { IsDemoted: false } primary
-            || (primary.IsLastCheckValid && !IsFencedAsStale(topology, primary))
-            || ObserveOnly.Applies(options, topology)
-        )
-        {
-            return;
-        }
-
-        foreach (var demoted in state.Demoted)
-        {
-            if (
-                topology.Members.GetValueOrDefault(demoted.Key)
-                    is {
-                        RefusesConnections: true,
-                        InMaintenance: false,
-                        Downtime: null or { Reason: Downtime.LostInRecovery }
-                    } member
-                && starts.May($"start:{demoted.Key}")
-            )
-            {
-                background.Observe(
-                    RestartFence.StartFencedAsync(engines, member.Snapshot, demoted.RecoveryUid, state.Epoch)
-                );
-            }
-        }
-    }
-
-    private static bool IsFencedAsStale(ClusterTopology topology, ClusterMember primary) =>
-        primary.Snapshot.IsReadOnly && OlderState.HasLostTransactions(topology, primary);
 
     private async Task<bool> HasOtherWriterAsync(InstanceKey demoted, CancellationToken cancellationToken)
     {
