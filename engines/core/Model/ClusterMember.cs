@@ -139,7 +139,7 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>Its agent has found a disk without space, and no probe has succeeded since space was freed.</summary>
     public bool HasFullDisk { get; init; }
 
-    /// <summary>How long it has answered every probe only in part.</summary>
+    /// <summary>How long it has answered every probe only in part, or with a full disk not at all.</summary>
     public TimeSpan StuckFor { get; init; }
 
     /// <summary>It has received nothing for some time, although its source has kept writing.</summary>

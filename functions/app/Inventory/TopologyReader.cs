@@ -228,10 +228,16 @@ public sealed class TopologyReader(
                             or { Kind: ProbeFailureKind.Timeout or ProbeFailureKind.UnknownHost },
             };
 
-    // Commits may be waiting for a rebuild, a repair or a reopening, and each of its steps probes the whole cluster.
+    // Commits may be waiting for a rebuild, a repair or a recovery, and each of its steps probes the whole cluster.
     private static bool IsLostMember(ClusterMember member, ClusterState state) =>
         member is { IsSilent: true, IsLastCheckPartial: false }
-        && state is { ActiveRecovery: null or { Kind: RecoveryKind.ReadOnlyPrimary }, Term: { IsProtected: true } term }
+        && state
+            is {
+                ActiveRecovery: null
+                    or { Kind: RecoveryKind.ReadOnlyPrimary }
+                    or { Kind: RecoveryKind.DeadPrimary, IsForced: false },
+                Term: { IsProtected: true } term
+            }
         && term.Key != member.Key;
 
     // A failover does not need a standby site, and must not wait for one that is cut off.
