@@ -156,6 +156,10 @@ internal sealed class OperatorActions(Site site)
         if (!isDone)
         {
             // A manager that restarts completes the request, and the operator then has to reattach the replica.
+            await World.Scheduler.UntilAsync(
+                () => site.Managers.TrueForAll(manager => manager.Listening is { IsRunning: true }),
+                JobPatience
+            );
             await World.Scheduler.UntilAsync(IsDetached, RequestTimeout);
         }
 
