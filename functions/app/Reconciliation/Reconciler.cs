@@ -28,6 +28,7 @@ public sealed class Reconciler(
     Rebuilds rebuilds,
     LostAcknowledgments acknowledgments,
     WriteFence fence,
+    SupersededSessions superseded,
     EngineRegistry engines,
     FleetStore store,
     AgentTerms terms,
@@ -199,15 +200,19 @@ public sealed class Reconciler(
             return cluster.State.Term;
         }
 
-        // A fence that arrived after the primary was seen writable would look like an operator's choice.
+        // A fence or a write stop that arrived after the primary was seen writable would look like an operator's choice.
         if (
             cluster.State.Term is { OwedSince: { } since } owed
             && since != _withdrawnFor
-            && topology.Members.GetValueOrDefault(owed.Key) is { IsLastCheckValid: true, IsDemoted: false }
+            && topology.Members.GetValueOrDefault(owed.Key) is { IsLastCheckValid: true, IsDemoted: false } holder
         )
         {
             await fence.WithdrawAsync(owed.Key, cancellationToken);
-            _withdrawnFor = since;
+            var isEnded =
+                holder.RefusesNewConnections
+                || cluster.State.LastRecovery is not { } last
+                || await superseded.TryEndAsync(owed.Key, last, cancellationToken);
+            _withdrawnFor = isEnded ? since : _withdrawnFor;
             cluster.Instances.GetValueOrDefault(owed.Key)?.ProbeSoon();
             return owed;
         }

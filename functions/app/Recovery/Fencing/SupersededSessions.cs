@@ -9,7 +9,7 @@ namespace Ham4Db.Functions.Recovery.Fencing;
 /// Sessions that earlier recoveries and operations of this store have left on a server, because their manager hangs or was cut off. They hold locks and may wake
 /// with a change half made. The next recovery or operation kills them, and never any other session.
 /// </summary>
-public sealed class SupersededSessions(FleetStore store)
+public sealed class SupersededSessions(FleetStore store, EngineRegistry engines, TimeProvider time)
 {
     // Others before that have been ended by those in between, or have nothing in common with this one.
     private const int EpochsBack = 10;
@@ -33,6 +33,34 @@ public sealed class SupersededSessions(FleetStore store)
         catch (InstanceOperationException)
         {
             // One that may not be ended is waited for like a stranger's.
+            return false;
+        }
+    }
+
+    /// <summary>Ends the session of a recovery that is over, so that none of its statements can still arrive.</summary>
+    /// <returns>False if the server did not respond.</returns>
+    public async Task<bool> TryEndAsync(InstanceKey key, RecoveryRecord ended, CancellationToken cancellationToken)
+    {
+        var ticket = new EpochTicket(ended.ClusterId, ended.Uid, ended.Epoch);
+        using var deadline = new Deadline(ProbeTimeouts.Patient, time, cancellationToken);
+        try
+        {
+            await using var session = await engines
+                .For(key)
+                .OpenUncheckedAsync(key, ProbeTimeouts.Patient, deadline.Token);
+            await session.EndLockHoldersAsync([LockMark.Of(ticket.LockName, ticket.Uid, ticket.Epoch)], deadline.Token);
+            return true;
+        }
+        catch (InstanceOperationException exception)
+        {
+            // A server that has refused would refuse another attempt too.
+            return !exception.MayStillHappen;
+        }
+        catch (Exception exception)
+            when (!cancellationToken.IsCancellationRequested
+                && exception is InstanceUnreachableException or OperationCanceledException
+            )
+        {
             return false;
         }
     }
