@@ -35,7 +35,9 @@ public sealed class PromotionChecks(
         await checking;
 
         // A restart can discard what the candidate had received, and with it the proof on which the plan rests.
-        if (!wasBegun && input.Plan!.HasRestarted(snapshot))
+        // A promotion can be merely presumed, so a MySQL or MariaDB server that still has its source is checked too.
+        var mayNeedRelayLog = !wasBegun || snapshot is { Key.Engine: DatabaseEngine.MySql, IsReplica: true };
+        if (mayNeedRelayLog && input.Plan!.HasRestarted(snapshot))
         {
             throw new InstanceOperationException($"{candidate.Key} has restarted since the plan was made.");
         }

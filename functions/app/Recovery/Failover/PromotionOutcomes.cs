@@ -129,10 +129,17 @@ public sealed class PromotionOutcomes(
         }
 
         var steps = await store.Steps.ListAsync(input.Ticket.Uid, cancellationToken);
+        // A failover isolates the old primary before it has a plan, so a store without those steps has lost them.
+        var areLost =
+            plan.Kind == RecoveryKind.DeadPrimary
+            && !steps.Exists(step => step.Step is RecoveryTimeline.Fence or RecoveryTimeline.StopReceiver);
         if (store.DetachedSince is null)
         {
             await store.Steps.SaveAllAsync(steps.Where(step => !step.IsDelivery), cancellationToken);
-            return;
+            if (!areLost)
+            {
+                return;
+            }
         }
 
         var isCopied =
