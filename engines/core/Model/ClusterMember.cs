@@ -91,6 +91,12 @@ public sealed record ClusterMember : StoredRecord
     [JsonIgnore]
     public bool PredatesTerm { get; init; }
 
+    /// <summary>
+    /// No probe has reached it since the latest promotion, which turned its acknowledgments off before any repointing.
+    /// </summary>
+    [JsonIgnore]
+    public bool IsExcludedByPlan { get; init; }
+
     /// <summary>It is the primary of a protected term, so each of its commits has waited for a replica.</summary>
     [JsonIgnore]
     public bool HoldsProtectedTerm { get; init; }

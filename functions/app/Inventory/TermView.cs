@@ -86,6 +86,7 @@ internal static class TermView
         var areOthersSeen = members.All(other =>
             other.IsLastCheckValid
             || other.Key == member.Key
+            || IsExcludedByPlan(other, state)
             || state.FindSite(other.Key) != state.FindSite(member.Key)
             || state.Demoted.Any(d => d.Key == other.Key)
         );
@@ -124,6 +125,16 @@ internal static class TermView
         };
         return [.. members.Select(member => member.Key == lost.Key ? lost : member)];
     }
+
+    /// <summary>The value of <see cref="ClusterMember.IsExcludedByPlan"/>.</summary>
+    public static bool IsExcludedByPlan(ClusterMember member, ClusterState state) =>
+        state.Term is { IsProtected: true } term
+        && !term.Precedes(member)
+        && member.Snapshot.Replication?.Source != term.Key
+        && FindPlan(state, term.Key) is { } plan
+        && plan.Steps.Any(step =>
+            step is { Kind: PlanStepKind.Repoint, Acknowledges: false } && step.Target == member.Key
+        );
 
     /// <summary>The value of <see cref="ClusterMember.LostAtRestart"/>, with a loss that only the term reveals.</summary>
     public static string FindLost(ClusterMember member, IEnumerable<ClusterMember> members, ClusterState state) =>

@@ -372,6 +372,7 @@ public sealed class TopologyReader(
             LostAtRestart = TermView.FindLost(member, members, state),
             FinalGtidSet = TermView.FindFinalSet(member.Key, state),
             PredatesTerm = state.Term is { } latest && latest.Key != member.Key && !latest.Precedes(member),
+            IsExcludedByPlan = TermView.IsExcludedByPlan(member, state),
             HoldsProtectedTerm = state.Term is { IsProtected: true } term && term.Key == member.Key,
             HasDeparted = state.Desired.Find(member.Key) is { HasDeparted: true },
             InMaintenance = isRebuilding || state.Maintenance.GetValueOrDefault(row)?.IsActive(now) == true,

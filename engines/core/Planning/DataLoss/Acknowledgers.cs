@@ -153,6 +153,7 @@ sealed class Acknowledgers
         _old.HoldsProtectedTerm
         && !member.HasDeparted
         && !IsLeftOutByName(member)
+        && !member.IsExcludedByPlan
         && (!member.IsLastCheckValid || (member.IsKeptDown() && !HasNothingMore(member)))
         && MayHaveReturned(member);
 
@@ -179,8 +180,17 @@ sealed class Acknowledgers
 
     // A placement or a setting that has changed since the primary failed says nothing about who acknowledged before.
     bool WasAcknowledging(ClusterMember member) =>
-        (member.Snapshot.SemiSync.ReplicaActive && member.FindStart() < _primary.SeenAt)
-        || (_desired.Find(member.Key)?.Seen?.Acknowledges ?? member.Snapshot.SemiSync.ReplicaEnabled);
+        (
+            (member.Snapshot.SemiSync.ReplicaActive || HasStartedAcknowledging(member))
+            && member.FindStart() < _primary.SeenAt
+        ) || (_desired.Find(member.Key)?.Seen?.Acknowledges ?? member.Snapshot.SemiSync.ReplicaEnabled);
+
+    // The desired state describes its previous process, and a receiver that the failover has stopped is no longer active.
+    // No repair turns the setting on against the placement, so it stems from the start.
+    bool HasStartedAcknowledging(ClusterMember member) =>
+        !member.MayAcknowledge(_old)
+        && member.Snapshot.SemiSync.ReplicaEnabled
+        && _desired.Find(member.Key)?.Seen?.Restarts < member.Restarts;
 
     bool IsListed(ClusterMember member) => Clients.SelectMany(Identify).Any(listed => listed.Key == member.Key);
 
