@@ -32,6 +32,7 @@ public sealed class TermExchange(
     private int _heard;
     private bool _isLearned;
     private bool _hasSeenCopy;
+    private bool _hasSeenPlacement;
     private Task _saving = Task.CompletedTask;
 
     /// <summary>
@@ -48,6 +49,12 @@ public sealed class TermExchange(
     /// <summary>Whether the store has no term, and the agents may yet show that the cluster has one.</summary>
     public bool MayBeUnlearned() =>
         cluster.State.Term is null && (_hasSeenCopy || time.GetElapsedTime(_createdAt) < TimeToRegister);
+
+    /// <summary>Whether an agent has shown zones or sites that this new store adopts as soon as a majority has registered.</summary>
+    public bool AwaitsPlacement() =>
+        _hasSeenPlacement
+        && cluster.State is { TermRevision: 0, Desired.Placement: null }
+        && time.GetElapsedTime(_createdAt) < TimeToRegister;
 
     /// <summary>Whether the agents have to be asked before anything is decided.</summary>
     public bool IsReadDue()
@@ -75,6 +82,7 @@ public sealed class TermExchange(
         var members = Members;
         var copies = await terms.ReadAsync(cluster.Id, members, AgentTerms.ReadTimeout);
         _hasSeenCopy |= copies.Values.Any(kept => kept?.Term is { IsProtected: true });
+        _hasSeenPlacement |= copies.Values.Any(kept => kept?.Desired.Placement is not null);
         await ExpectPrimaryAsync(copies, cancellationToken);
         var newest = TermCopy.FindNewest(copies) ?? await AskUndiscoveredAsync(copies);
         Undiscovered =

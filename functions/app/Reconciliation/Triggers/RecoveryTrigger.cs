@@ -263,6 +263,15 @@ public sealed class RecoveryTrigger(
             );
         }
 
+        // Without the placement, a server at a standby site looks like any other candidate.
+        if (request.Kind == RecoveryKind.DeadPrimary && terms.AwaitsPlacement())
+        {
+            return new PlanBlocker(
+                BlockerCode.NoQuorum,
+                $"A majority of the agents has yet to confirm the zones and sites. {PromotionGate.Override(request.Primary)}"
+            );
+        }
+
         // A hopeless attempt would take the epoch from the rejoin or the repair that brings an acknowledger back.
         if (request.Kind == RecoveryKind.SemiSyncReplicas && cluster.State.Term is { IsProtected: true })
         {
