@@ -21,15 +21,15 @@ internal static class KnownLoss
 
     public static async Task CauseAsync(Fleet fleet, CancellationToken cancellationToken)
     {
-        await fleet.Server(1).ExecuteAsync("STOP SLAVE IO_THREAD", cancellationToken);
-        await fleet.Server(0).ExecuteAsync("CREATE DATABASE lost", cancellationToken);
+        await fleet.Server(fleet.Key(1)).ExecuteAsync("STOP SLAVE IO_THREAD", cancellationToken);
+        await fleet.Server(fleet.Key(0)).ExecuteAsync("CREATE DATABASE lost", cancellationToken);
         await fleet.WaitForAsync("the manager has seen the commit", async () =>
             (await fleet.Store.Members.ListAsync(fleet.ClusterId, cancellationToken))
                 .DistinctBy(member => member.Snapshot.ExecutedGtidSet)
                 .Count() == 2
         );
-        fleet.Server(0).Kill();
-        await fleet.Server(1).ExecuteAsync("START SLAVE IO_THREAD", cancellationToken);
+        fleet.Server(fleet.Key(0)).Kill();
+        await fleet.Server(fleet.Key(1)).ExecuteAsync("START SLAVE IO_THREAD", cancellationToken);
         await fleet.WaitForAsync("the primary is found dead", async () =>
             (await fleet.Store.Clusters.FindAsync(fleet.ClusterId, cancellationToken))!.Findings.Any(finding =>
                 finding.Code == AnalysisCode.DeadPrimary

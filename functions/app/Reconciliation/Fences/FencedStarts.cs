@@ -1,5 +1,4 @@
 using Ham4Db.Core.Gtid;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Probing;
 using Ham4Db.Functions.Recovery.Fencing;

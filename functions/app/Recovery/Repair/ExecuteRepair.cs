@@ -5,7 +5,6 @@ using Ham4Db.Functions.History;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Replicas;
-using Ham4Db.Functions.Sessions;
 using Ham4Db.Functions.State.Recovery;
 
 namespace Ham4Db.Functions.Recovery.Repair;

@@ -1,4 +1,3 @@
-using Ham4Db.Core.Model;
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
@@ -55,10 +54,10 @@ public sealed class Reopening(
         // A host that loses power closes no connection, and the reconciler repairs that only after this recovery.
         var stale = Differences
             .Find(topology, Policies.ForRecovery(options, topology))
-            .Where(difference => difference.Kind == DifferenceKind.StaleConnection && difference.IsSafe());
-        await Task.WhenAll(
-            stale.Select(difference => ReconnectAsync(input.Ticket, difference.Instance, cancellationToken))
-        );
+            .Where(difference => difference.Kind == DifferenceKind.StaleConnection && difference.IsSafe())
+            .Select(difference => difference.Instance)
+            .Intersect(topology.LocalReplicasOf(step.Target).Select(replica => replica.Key));
+        await Task.WhenAll(stale.Select(key => ReconnectAsync(input.Ticket, key, cancellationToken)));
         return MoveResult.Moved;
     }
 
