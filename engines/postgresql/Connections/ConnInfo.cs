@@ -22,7 +22,7 @@ internal sealed class ConnInfo
     private const string DefaultName = "fallback_application_name";
 
     private const string LeftPrefix = "ham4db-left:";
-    private const int MostLeft = 4;
+    private const int MostLeft = 5;
 
     private readonly List<KeyValuePair<string, string>> _settings;
 
@@ -124,7 +124,7 @@ internal sealed class ConnInfo
     public ConnInfo Reattached() =>
         Source is { IsDetached: true, Host: var host } ? WithHost(host[InstanceKey.DetachedPrefix.Length..]) : this;
 
-    /// <summary>Sources that the standby has left, the latest first: its slots may still be there.</summary>
+    /// <summary>Sources that may have a slot of the standby, the latest first. The present one is listed if its slot began ahead of the standby.</summary>
     public IReadOnlyList<LeftSource> Left =>
         Get(DefaultName) is var note && note.IndexOf(LeftPrefix, StringComparison.Ordinal) is >= 0 and var at
             ? [.. note[(at + LeftPrefix.Length)..].Split(',').Select(LeftSource.Parse).OfType<LeftSource>()]

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.PostgreSql.Connections;
@@ -73,8 +74,12 @@ internal sealed partial class PostgreSqlSession
         }
         if (facts.PrimarySlotName.Length > 0)
         {
-            settings = settings.Leaving(LeftBy(facts).Where(left => left.Source != source));
-            await KeepSlotAsync(source, facts.PrimarySlotName, cancellationToken);
+            var others = LeftBy(facts).Where(left => left.Source != source);
+            var createdAt = await KeepSlotAsync(source, facts.PrimarySlotName, cancellationToken);
+            var slotStart = Math.Max(createdAt, FindNotedPosition(facts, source));
+            // If the standby moves on before it gets that far, only this note shows that the slot is its own.
+            var isSlotAhead = slotStart > Math.Max(facts.Received, facts.Replayed);
+            settings = settings.Leaving(isSlotAhead ? others.Prepend(new(source, slotStart)) : others);
         }
 
         await SetSourceAsync(settings.Stopped(), cancellationToken);
@@ -135,10 +140,12 @@ internal sealed partial class PostgreSqlSession
     {
         var source = facts.PrimaryConnInfo.Reattached().Source;
         var before = facts.PrimaryConnInfo.Left.Where(left => left.Source != source);
-        return source.IsValid
-            ? before.Prepend(new LeftSource(source, Math.Max(facts.Received, facts.Replayed)))
-            : before;
+        var position = Math.Max(FindNotedPosition(facts, source), Math.Max(facts.Received, facts.Replayed));
+        return source.IsValid ? before.Prepend(new LeftSource(source, position)) : before;
     }
+
+    private static ulong FindNotedPosition(ServerFacts facts, InstanceKey source) =>
+        facts.PrimaryConnInfo.Left.FirstOrDefault(left => left.Source == source).Position;
 
     private Task SetSourceAsync(ConnInfo settings, CancellationToken cancellationToken) =>
         SetAsync("primary_conninfo", settings.ToString(), cancellationToken);
@@ -155,27 +162,29 @@ internal sealed partial class PostgreSqlSession
         }
     }
 
-    /// <summary>What a standby is kept by has to be at its new source before it comes, or WAL that it needs could be removed.</summary>
-    private async Task KeepSlotAsync(InstanceKey source, string slot, CancellationToken cancellationToken)
+    /// <summary>Creates the standby's slot on its new source, which could otherwise remove WAL that the standby needs.</summary>
+    /// <returns>The position of the new slot; 0 if one existed, because that may be another client's.</returns>
+    private async Task<ulong> KeepSlotAsync(InstanceKey source, string slot, CancellationToken cancellationToken)
     {
         using var there = await opener.OpenAsync(source, options.ConnectTimeout, cancellationToken);
         try
         {
-            // An invalidated slot retains no WAL, and from version 18 a standby cannot use it.
-            await there.AskAsync(
-                $"SELECT pg_drop_replication_slot(slot_name)::text FROM pg_replication_slots WHERE slot_name = {SqlText.Literal(slot)} AND slot_type = 'physical' AND NOT active AND wal_status = 'lost'",
+            var name = SqlText.Literal(slot);
+            var answers = await there.AskAsync(
+                [
+                    // An invalidated slot retains no WAL, and from version 18 a standby cannot use it.
+                    $"SELECT pg_drop_replication_slot(slot_name)::text FROM pg_replication_slots WHERE slot_name = {name} AND slot_type = 'physical' AND NOT active AND wal_status = 'lost'",
+                    $"SELECT (pg_create_physical_replication_slot({name}, true)).lsn::text WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = {name})",
+                ],
                 options.OperationTimeout,
                 cancellationToken
             );
-            await there.AskAsync(
-                $"SELECT pg_create_physical_replication_slot({SqlText.Literal(slot)}, true)::text WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = {SqlText.Literal(slot)})",
-                options.OperationTimeout,
-                cancellationToken
-            );
+            return answers[^1] is [[{ } text]] && WalSet.TryParsePosition(text, out var position) ? position : 0;
         }
         catch (PostgresException exception) when (exception.SqlState == PostgresErrorCodes.DuplicateObject)
         {
-            // Somebody else was quicker.
+            // Another session has just created it.
+            return 0;
         }
         catch (PostgresException exception)
         {

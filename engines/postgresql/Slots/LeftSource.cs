@@ -5,7 +5,7 @@ namespace Ham4Db.Engines.PostgreSql.Slots;
 
 /// <summary>A source that a standby has left.</summary>
 /// <param name="Source">Its address, as the standby knew it.</param>
-/// <param name="Position">Up to where the standby had the log then: its slot there never gets beyond that, and one that did is somebody else's.</param>
+/// <param name="Position">The farthest position that its slot there can have. A slot beyond it belongs to another client.</param>
 internal readonly record struct LeftSource(InstanceKey Source, ulong Position)
 {
     /// <summary>Reads <c>host:port@16/B374D848</c>; null for anything else.</summary>

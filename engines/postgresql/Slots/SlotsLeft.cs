@@ -31,12 +31,14 @@ internal sealed class SlotsLeft
         {
             List<LeftSlot> said =
             [
-                .. facts.PrimaryConnInfo.Left.Select(left => new LeftSlot(
-                    left,
-                    facts.PrimarySlotName,
-                    facts.SystemIdentifier,
-                    facts.PrimaryConnInfo.Source
-                )),
+                .. facts
+                    .PrimaryConnInfo.Left.Where(left => left.Source != facts.PrimaryConnInfo.Source)
+                    .Select(left => new LeftSlot(
+                        left,
+                        facts.PrimarySlotName,
+                        facts.SystemIdentifier,
+                        facts.PrimaryConnInfo.Source
+                    )),
             ];
             // One that it went back to is in use again.
             foreach (var slot in _isGone.Keys.Except(said).ToList())

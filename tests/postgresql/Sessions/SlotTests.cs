@@ -33,6 +33,23 @@ public sealed class SlotTests
     }
 
     [Fact]
+    public async Task A_standby_that_moves_on_before_it_has_streamed_leaves_no_slot()
+    {
+        await using var lab = await EngineLab.StartAsync(Siblings with { Layout = new TopologyLayout([-1, 0, 1]) });
+        await using var session = await lab.OpenAsync(2);
+        await session.StopReceiverAsync(Cancelled);
+        // A new slot begins at the last checkpoint.
+        await lab.Topology.Primary.RunAsync("INSERT INTO writes VALUES (1, 'ahead')");
+        await lab.Topology.Primary.RunAsync("CHECKPOINT");
+        await session.RepointAsync(lab.Key(0), new RepointOptions(), Cancelled);
+        await SlotsAsync(lab, 0, "n2, n3 idle");
+
+        await MoveAsync(lab, 2, 1);
+
+        await SlotsAsync(lab, 0, "n2");
+    }
+
+    [Fact]
     public async Task A_source_that_comes_back_later_loses_the_slot_also_after_a_restart_of_the_service()
     {
         await using var lab = await EngineLab.StartAsync(Siblings with { Layout = new TopologyLayout([-1, 0, 1]) });
