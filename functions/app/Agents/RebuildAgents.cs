@@ -9,7 +9,10 @@ public sealed class RebuildAgents(AgentClient client, AgentDirectory registered,
 {
     private const uint WaitMilliseconds = 2000;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan InspectionTimeout = TimeSpan.FromSeconds(30);
+
+    // A lost request is repeated only after this time, and commits may be waiting for the rebuild.
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The agent of a server; null if none is known.</summary>
     public async Task<AgentAddress?> FindAsync(InstanceKey key, CancellationToken cancellationToken)
@@ -27,7 +30,7 @@ public sealed class RebuildAgents(AgentClient client, AgentDirectory registered,
         {
             return null;
         }
-        var instance = await client.InspectAsync(agent, Timeout, cancellationToken);
+        var instance = await client.InspectAsync(agent, InspectionTimeout, cancellationToken);
         EnsureManages(key, instance);
         return instance.Data is null ? null : instance;
     }
