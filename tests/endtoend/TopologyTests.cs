@@ -179,6 +179,7 @@ public sealed class TopologyTests
 
         // Hung, the second cannot be seen; the first returns in the meantime.
         second.Hang();
+        await UntilAsync(() => !checker.SeesWritable(second));
         await SetReadOnlyAsync(first, on: false);
         await UntilAsync(() =>
             checker

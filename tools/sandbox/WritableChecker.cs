@@ -45,6 +45,15 @@ public sealed class WritableChecker : IAsyncDisposable
     /// and one shorter than the interval may go unseen.</summary>
     public int MaxSimultaneouslyWritable => MostAtOnce(Periods);
 
+    /// <summary>Whether the server's last period is still going on.</summary>
+    public bool SeesWritable(IDatabaseServer server)
+    {
+        lock (_lock)
+        {
+            return _open.ContainsKey(server);
+        }
+    }
+
     public async Task StopAsync()
     {
         await _stop.CancelAsync();
