@@ -137,9 +137,8 @@ public sealed class TwoManagersTests
 
         await rig.RestartManagerAsync();
         await rig.UntilAsync("it noticed", async () =>
-            (await rig.Store.Steps.ListAsync(state.ActiveRecovery!.Uid, CancellationToken.None)).Any(s =>
-                s.Error.Contains("superseded", StringComparison.Ordinal)
-            )
+            await rig.Store.Recoveries.FindAsync(state.ActiveRecovery!.Uid, CancellationToken.None) is { } recovery
+            && recovery.Errors.Any(error => error.Contains("superseded", StringComparison.Ordinal))
         );
         rig.Manager.Recover(await rig.TakeoverAsync());
         await rig.UntilAsync("it gave up, since it answers the next request", () =>

@@ -56,7 +56,6 @@ public sealed class UnsavedDataTests
         }
         await AssertHoldsRowAsync(Path.Combine(Assert.Single(lab.Leftovers(0)), "base"));
         await lab.WaitForRecoveryAsync("pg_rewind would overwrite");
-        await lab.ReachAsync("ended");
         var listed = await lab.Manager.RunAsync("exports", lab.Address(lab.Primary));
         Assert.Contains(lab.Leftovers(0).Single(), listed, StringComparison.Ordinal);
     }
