@@ -28,7 +28,7 @@ public sealed class OperationKillTests
         new(IsBefore: false, 2, "server start replication"),
     ];
 
-    [Fact]
+    [LongFact]
     public Task A_move_by_GTID_or_by_position_ends_the_same_wherever_the_manager_is_killed() =>
         KillRounds.RunAsync(
             (Rig.Servers(ServerFlavor.MariaDb), rig => RunAsync(rig, "relocate", "move-up", ByGtid[..3])),

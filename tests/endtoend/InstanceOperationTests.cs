@@ -14,7 +14,7 @@ public sealed class InstanceOperationTests
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
+    [Theory, InlineData(ServerFlavor.MariaDb), LongData(ServerFlavor.MySql)]
     public async Task Errant_transactions_are_found_where_they_are_and_healed_in_both_ways(ServerFlavor flavor)
     {
         await using var fleet = await Fleet.StartAsync(

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ham4Db.Core.Determinism;
 using Ham4Db.Simulator.Commands;
 using Ham4Db.Simulator.Scenarios;
 using Xunit;
@@ -8,8 +9,15 @@ namespace Ham4Db.Simulator.Tests;
 /// <summary>Each scenario in kept/ fails without a fix that the product has.</summary>
 public sealed class KeptScenarioTests(SharedPlayer shared) : IClassFixture<SharedPlayer>
 {
-    public static TheoryData<string> Files =>
-        [.. Directory.GetFiles(Sources.PathOf("kept")).Select(file => Path.GetFileName(file))];
+    // The default run plays a quarter of them, and the hash keeps that choice when a file is added.
+    public static IEnumerable<TheoryDataRow<string>> Files =>
+        Directory
+            .GetFiles(Sources.PathOf("kept"))
+            .Select(path => Path.GetFileName(path))
+            .Select(file => new TheoryDataRow<string>(file)
+            {
+                Skip = StableHash.Of(file) % 4 == 0 ? null : LongMatrix.SkipReason,
+            });
 
     [Theory]
     [MemberData(nameof(Files))]
