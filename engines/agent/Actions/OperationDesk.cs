@@ -3,6 +3,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
 
@@ -297,7 +298,9 @@ internal sealed class OperationDesk
     {
         lock (_lock)
         {
-            if (_state.FenceReason != reason)
+            // The fence of a failover must not hide that the data was restored.
+            var hidesRestore = reason is not null && _state.FenceReason == RestoreGuard.Reason;
+            if (_state.FenceReason != reason && !hidesRestore)
             {
                 Save(_state with { FenceReason = reason }, isUrgent: true);
             }

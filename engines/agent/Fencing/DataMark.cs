@@ -11,11 +11,26 @@ internal class DataMark(DatabaseOptions options)
 {
     private readonly string _path = Path.Combine(options.DataFolder, "ham4db.mark");
 
-    /// <summary>Null if the data has never had a mark, as after pg_upgrade, or if an archive recovery will complete it.</summary>
-    public virtual DateTime? Read() =>
-        File.Exists(_path) && !File.Exists(Path.Combine(options.DataFolder, "recovery.signal"))
-            ? File.GetLastWriteTimeUtc(_path)
-            : null;
+    private string? _version;
+
+    /// <summary>
+    /// The mark's time, or the earliest time for a backup that is older than the mark. Null after pg_upgrade, or if an
+    /// archive recovery will complete the data.
+    /// </summary>
+    public virtual DateTime? Read()
+    {
+        if (File.Exists(Path.Combine(options.DataFolder, "recovery.signal")))
+        {
+            return null;
+        }
+
+        if (File.Exists(_path))
+        {
+            return File.GetLastWriteTimeUtc(_path);
+        }
+
+        return _version is not null && ReadVersion() == _version ? DateTime.MinValue : null;
+    }
 
     public virtual void Write(DateTime time)
     {
@@ -30,5 +45,12 @@ internal class DataMark(DatabaseOptions options)
         // A volume that fails and returns must not look restored.
         using var file = File.OpenHandle(_path);
         RandomAccess.FlushToDisk(file);
+        _version = ReadVersion();
+    }
+
+    private string? ReadVersion()
+    {
+        var path = Path.Combine(options.DataFolder, "PG_VERSION");
+        return File.Exists(path) ? File.ReadAllText(path) : null;
     }
 }

@@ -6,9 +6,9 @@ using Ham4Db.Agent.Protocol;
 
 namespace Ham4Db.Agent.Fencing;
 
-/// <summary>Stops a protected PostgreSQL primary that is starting from a backup, before a standby can connect to it.</summary>
+/// <summary>Stops a protected PostgreSQL or openGauss primary that is starting from a backup, before a standby can connect to it.</summary>
 /// <remarks>
-/// PostgreSQL starts writable. A standby that is as old as the backup would acknowledge its commits, and a newer one
+/// Both start writable. A standby that is as old as the backup would acknowledge its commits, and a newer one
 /// would overwrite its own WAL, both sooner than a manager's next probe.
 /// </remarks>
 internal sealed class RestoreGuard(
@@ -24,6 +24,9 @@ internal sealed class RestoreGuard(
     ILogger logger
 ) : BackgroundService
 {
+    /// <summary>The reason of its fence. The stored state has this text, so it must not change.</summary>
+    public const string Reason = "its data was restored from a backup";
+
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan IdleTick = TimeSpan.FromSeconds(1);
 
@@ -32,7 +35,7 @@ internal sealed class RestoreGuard(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        while (database.CanDemote && options.Fencing.UsesLease)
+        while (database.CanFence && options.Fencing.UsesLease)
         {
             try
             {
@@ -62,9 +65,29 @@ internal sealed class RestoreGuard(
         }
         else if (_written is { } written && written.Pid != pid && mark.Read() is { } found && found != written.Mark)
         {
-            await FenceAsync(pid, cancellationToken);
+            await JudgeRestoredAsync(pid, cancellationToken);
         }
         else if (_written is not null || term.Exists())
+        {
+            Advance(pid);
+        }
+    }
+
+    // No file keeps openGauss a standby. Unless its lease shows that it is the primary, only its answer tells.
+    private async Task JudgeRestoredAsync(int pid, CancellationToken cancellationToken)
+    {
+        if (database.CanDemote || (lease.IsRequired && desk.State.FenceReason is null))
+        {
+            await FenceAsync(pid, cancellationToken);
+            return;
+        }
+
+        var instance = await database.DescribeAsync(members: false, cancellationToken);
+        if (instance is { Answers: true, Role: Role.Primary or Role.Normal })
+        {
+            await FenceAsync(pid, cancellationToken);
+        }
+        else if (instance is { Answers: true, Role: Role.Standby or Role.CascadeStandby or Role.MainStandby })
         {
             Advance(pid);
         }
@@ -93,7 +116,7 @@ internal sealed class RestoreGuard(
             Role = Role.Standby,
             Order = id,
             Epoch = desk.State.Epoch,
-            Reason = "its data was restored from a backup",
+            Reason = Reason,
             WaitMs = RequestCheck.LongestWaitMs,
         };
         var operation = await runner.ActAsync(fence, caller: "", cancellationToken);

@@ -170,7 +170,7 @@ internal static partial class Log
     [LoggerMessage(
         94,
         LogLevel.Error,
-        "The primary (process {Pid}) started from a backup, and was stopped to protect its standbys. Its next start is read-only."
+        "The primary (process {Pid}) started from a backup, and was stopped to protect its standbys. It stays fenced until it rejoins as a standby, or until you run 'ham4db set-writeable'."
     )]
     public static partial void RestoreStopped(ILogger logger, int pid);
 }

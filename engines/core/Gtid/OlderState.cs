@@ -67,6 +67,7 @@ public static class OlderState
         // A primary that restarts as a replica is presumed restored, except on openGauss, whose boot script can cause that.
         var isRestored = primary is { BeforeReverting: not null, Key.Engine: not DatabaseEngine.OpenGauss };
         return isRestored
+            || now.Condition is { IsRestored: true }
             || primary.LostAtRestart.Length > 0
             || (isClosed && Lost(now, replicas.SelectMany(SetsOf)).Length > 0)
             || replicas.Exists(replica => IsBehind(now, replica, startedBehind && IsCutOff(replica)))
@@ -173,7 +174,9 @@ public static class OlderState
     /// <summary>Whether a primary runs on an older state of itself than its replicas had. Of PostgreSQL that is over when all its standbys have been built from it since.</summary>
     public static bool IsSeen(ClusterMember primary, IReadOnlyList<ClusterMember> replicas) =>
         primary.Snapshot.XidMark is null
-            ? primary.LostAtRestart.Length > 0 || replicas.Any(r => HasMoreThanFenced(primary.Snapshot, r.Snapshot))
+            ? primary.LostAtRestart.Length > 0
+                || primary.Snapshot.Condition is { IsRestored: true }
+                || replicas.Any(r => HasMoreThanFenced(primary.Snapshot, r.Snapshot))
             : replicas.Any(r =>
                 HasMoreThanFenced(primary.Snapshot, r.Snapshot)
                 || LacksWhatHas(primary.Snapshot, r.Snapshot)

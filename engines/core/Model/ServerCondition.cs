@@ -21,6 +21,9 @@ public sealed record ServerCondition
     /// <summary>A standby that a primary has refused because of its WAL, which may be ahead as well as diverged.</summary>
     public bool IsRefused { get; init; }
 
+    /// <summary>Its agent has fenced it because it started from a backup.</summary>
+    public bool IsRestored { get; init; }
+
     /// <summary>How much WAL a fenced server has while its rejoin runs it as a standby; otherwise null.</summary>
     public long? RejoiningAt { get; init; }
 

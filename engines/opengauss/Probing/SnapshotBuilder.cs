@@ -87,6 +87,7 @@ internal sealed class SnapshotBuilder(
                     + (instance.LoginProblem.Length > 0 ? $". {AgentStatus.Clean(instance.LoginProblem)}" : ""),
                 Timeline = instance.Timeline,
                 IsRefused = AgentStatus.IsRefused(instance),
+                IsRestored = instance.Restored,
                 RejoiningAt =
                     instance is { Fenced: true, Answers: true, HalfBuilt: false }
                     && AgentStatus.IsStandby(instance)

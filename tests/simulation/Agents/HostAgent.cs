@@ -192,9 +192,9 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
 
     private sealed class SimMark(DatabaseOptions options, Server server) : DataMark(options)
     {
-        public override DateTime? Read() => ((PostgreSqlServer)server).Mark;
+        public override DateTime? Read() => ((WalServer)server).Mark;
 
-        public override void Write(DateTime time) => ((PostgreSqlServer)server).Mark = time;
+        public override void Write(DateTime time) => ((WalServer)server).Mark = time;
     }
 
     private sealed class FillableStore(string folder, Host host) : StateStore(folder)

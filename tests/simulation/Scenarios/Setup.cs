@@ -96,7 +96,7 @@ internal sealed record Setup(SimEngine Engine)
     /// <summary>Operators schedule switchovers, rolling restarts and drills, instead of starting them immediately.</summary>
     public bool SchedulesWork { get; init; }
 
-    /// <summary>No agent recognizes a restored PostgreSQL primary, as after a reboot, so the managers have to.</summary>
+    /// <summary>No agent recognizes a restored primary, as after a reboot, so the managers have to.</summary>
     public bool BackupsLackMark { get; init; }
 
     public bool IsPlaced => Zones.Count > 0 || StandbyServers > 0;

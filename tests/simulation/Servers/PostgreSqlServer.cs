@@ -17,9 +17,6 @@ internal sealed class PostgreSqlServer(World world, Host host, Setup setup) : Wa
     /// <summary>Null if the file does not exist, so that the server starts as a primary.</summary>
     public StandbySignal? Signal { get; set; }
 
-    /// <summary>The modification time of ham4db.mark; null if the file does not exist.</summary>
-    public DateTime? Mark { get; set; }
-
     /// <summary>The host in primary_conninfo; null for none.</summary>
     public string? SourceHost { get; private set; }
 
@@ -69,14 +66,17 @@ internal sealed class PostgreSqlServer(World world, Host host, Setup setup) : Wa
     public override Backup TakeBackup()
     {
         var (backup, signal, source, isStopped) = (base.TakeBackup(), Signal, SourceHost, IsReceiverStopped);
-        var mark = Setup.BackupsLackMark ? null : Mark;
-        return backup with { Restore = Restore };
+
+        return backup with
+        {
+            Restore = Restore,
+        };
 
         void Restore()
         {
             backup.Restore();
             Signal = signal;
-            Mark = mark;
+
             SetSource(source, isStopped);
         }
     }

@@ -17,6 +17,9 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
 
     public bool IsStandby { get; protected set; }
 
+    /// <summary>What the agent reads from ham4db.mark.</summary>
+    public DateTime? Mark { get; set; }
+
     /// <summary>default_transaction_read_only, which survives a restart.</summary>
     public bool IsDefaultReadOnly { get; private set; }
 
@@ -129,6 +132,7 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
     public override Backup TakeBackup()
     {
         var (log, names, isReadOnly) = (Log.ToArray(), StandbyNames, IsDefaultReadOnly);
+        var mark = Setup.BackupsLackMark ? (DateTime?)null : Mark ?? DateTime.MinValue;
         return new(Now, Restore);
 
         void Restore()
@@ -136,6 +140,7 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
             Install(log);
             SetStandbyNames(names);
             IsDefaultReadOnly = isReadOnly;
+            Mark = mark;
         }
     }
 

@@ -2944,6 +2944,8 @@ export interface components {
             isCascade?: boolean;
             /** @description A standby that a primary has refused because of its WAL, which may be ahead as well as diverged. */
             isRefused?: boolean;
+            /** @description Its agent has fenced it because it started from a backup. */
+            isRestored?: boolean;
             /** @description How much WAL a fenced server has while its rejoin runs it as a standby; otherwise null. */
             rejoiningAt?: null | number;
             /** @description Who else decides over the roles of its cluster, so that it is observed only; empty for nobody. */
