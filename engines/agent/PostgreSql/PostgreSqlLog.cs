@@ -70,6 +70,13 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
 
     private async Task<LogPart> DumpAsync(uint timeline, ulong from, CancellationToken cancellationToken)
     {
+        // A removed segment is an answer: no retry would find it, so an operator has to decide.
+        var segments = WalSegments.Find(Folder, timeline, from);
+        if (segments is null or { IsUnused: true })
+        {
+            return new() { End = from, Whole = segments is not null };
+        }
+
         var dump = new WalDump(from);
         var result = await programs.ReadAsync(
             "pg_waldump",
@@ -82,14 +89,18 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
                 WalPosition.Text(from),
                 "-n",
                 MostRecords.ToString(CultureInfo.InvariantCulture),
+                // Without names, pg_waldump takes the segment size from any file, and fails if that one is preallocated.
+                segments.First,
+                segments.Last,
             ],
             options.ActionTimeout,
             dump.Read,
             cancellationToken
         );
         var part = dump.Take();
-        // A removed segment is an answer: no retry would find it, so an operator has to decide.
-        var isRemoved = result.Error.Contains("could not find file", StringComparison.Ordinal);
+        part.Whole &= !segments.EndsInPartial;
+        var isRemoved =
+            segments.EndsInPartial || result.Error.Contains("could not find file", StringComparison.Ordinal);
         return part.Records == 0 && !part.Whole && !isRemoved
             ? throw new ActionFailedException("pg_waldump", result)
             : part;

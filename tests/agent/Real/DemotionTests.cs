@@ -170,6 +170,45 @@ public sealed class DemotionTests
         Assert.Equal((3UL, true), (part.Commits, part.Whole));
     }
 
+    [Fact]
+    public async Task Commits_are_counted_across_segments_and_beside_preallocated_ones()
+    {
+        await using var topology = await PostgreSqlTopology.StartAsync(
+            new() { Layout = new([-1]), ExtraSettings = ["autovacuum = off"] },
+            Token
+        );
+        var server = topology.Primary;
+        await using var agent = await RunningAgent.StartAsync(NodeAgents.OptionsFor(topology, server));
+        var fork = await server.QueryAsync<string>("SELECT pg_current_wal_insert_lsn()::text", Token);
+        var size = await server.QueryAsync<long>("SELECT pg_size_bytes(current_setting('wal_segment_size'))", Token);
+        await server.ExecuteAsync("INSERT INTO writes VALUES (1, 'first')", Token);
+        await server.ExecuteAsync("SELECT pg_switch_wal()", Token);
+        await server.ExecuteAsync("INSERT INTO writes VALUES (2, 'second')", Token);
+        server.Kill();
+        // So many make it likely that one of them comes first in the directory.
+        for (var number = 0; number < 256; number++)
+        {
+            await using var zeros = File.Create(
+                Path.Combine(server.DataFolder, "pg_wal", $"0000000100000001{number:X8}")
+            );
+            zeros.SetLength(size);
+        }
+
+        Assert.Equal((2UL, true), await CountAsync(fork!));
+        Assert.Equal((0UL, true), await CountAsync("1/0"));
+        Assert.Equal((0UL, false), await CountAsync("1/4000"));
+        Assert.Equal((0UL, false), await CountAsync("2/0"));
+
+        async Task<(ulong Commits, bool IsWhole)> CountAsync(string from)
+        {
+            var part = await agent.Client.ReadLogAsync(
+                new() { Timeline = 1, From = WalPosition.Parse(from)!.Value },
+                cancellationToken: Token
+            );
+            return (part.Commits, part.Whole);
+        }
+    }
+
     private static ActRequest Request(Action action) =>
         new()
         {
