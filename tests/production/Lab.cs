@@ -79,7 +79,14 @@ internal sealed class Lab(Supplies supplies, string engine) : IAsyncDisposable
     /// <summary>Gives hosts.sh a command that must succeed.</summary>
     public async Task<string> ControlAsync(params string[] arguments)
     {
-        var run = await TryAsync(arguments);
+        var command = TryAsync(arguments);
+        await Task.WhenAny(command);
+        if (command.IsCanceled)
+        {
+            Assert.Fail($"Timeout of {string.Join(' ', arguments)}\n{await DescribeAsync()}");
+        }
+
+        var run = await command;
         if (run.Code != 0)
         {
             Assert.Fail(

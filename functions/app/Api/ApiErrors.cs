@@ -55,7 +55,7 @@ internal sealed class ApiErrors(ILogger<ApiErrors> logger)
         }
         catch (StoreUnavailableException exception)
         {
-            ApiLog.StoreUnavailable(logger, exception);
+            ApiLog.StoreUnavailable(logger, exception.Message);
             await AnswerAsync(
                 context,
                 StatusCodes.Status503ServiceUnavailable,

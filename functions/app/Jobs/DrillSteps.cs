@@ -203,7 +203,10 @@ internal sealed class DrillSteps(
         if ((OperationGate.Refuse(view.State) ?? await checks.FindProblemAsync(view, cancellationToken)) is { } problem)
         {
             return elapsed < LongestRepair
-                ? job
+                ? job with
+                {
+                    Message = $"{drill.Successor} is the new primary. Waiting until the cluster is healthy. {problem}",
+                }
                 : throw OperationException.Refused($"The cluster has not become healthy again. {problem}");
         }
 
