@@ -1,7 +1,9 @@
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.History;
+using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Recovery.Fencing;
 using Ham4Db.Functions.Recovery.Rejoin;
@@ -17,6 +19,7 @@ namespace Ham4Db.Functions.Recovery.Switchovers;
 /// <summary>Carries out a switchover: catch-up, write stop, promotion. A failure before the promotion is undone.</summary>
 public sealed class SwitchPrimary(
     EngineRegistry engines,
+    TopologyReader reader,
     PrimaryLock primaryLock,
     EpochSessionFactory sessions,
     SupersededSessions superseded,
@@ -113,10 +116,7 @@ public sealed class SwitchPrimary(
         // A successor that has restarted since is read-only, and gets its writes back like any restarted primary.
         var isPromoted =
             steps.Exists(step => step.Step == RecoveryTimeline.Promote && step.HasSucceeded())
-            || (
-                isPromoting
-                && await PromotionSequence.IsDoneAsync(engines.For(candidate.Key), candidate.Key, cancellationToken)
-            );
+            || (isPromoting && await WasPromotedAsync(input.Ticket, candidate.Key, cancellationToken));
         if (isPromoted)
         {
             // The promotion has happened, even if another recovery is in charge by now.
@@ -166,6 +166,26 @@ public sealed class SwitchPrimary(
 
         var problems = await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);
         return result with { Repointed = moved with { Errors = [.. moved.Errors, .. problems] } };
+    }
+
+    private async Task<bool> WasPromotedAsync(EpochTicket ticket, InstanceKey key, CancellationToken cancellationToken)
+    {
+        if (await PromotionSequence.IsDoneAsync(engines.For(key), key, cancellationToken))
+        {
+            return true;
+        }
+
+        // Elsewhere the old primary may keep running, and give a standby more WAL than the candidate has.
+        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
+        if (key.Engine != DatabaseEngine.PostgreSql || state.Term is not { IsProtected: true })
+        {
+            return false;
+        }
+
+        // A successor that was restored and fenced looks unpromoted, but its standbys have the commits that it has lost.
+        var topology = await reader.ReadAsync(ticket.ClusterId, cancellationToken);
+        return topology.Members.GetValueOrDefault(key) is { Snapshot.IsReplica: false } candidate
+            && OlderState.IsSeen(candidate, topology.ReplicasOf(key));
     }
 
     /// <summary>Rejoins the old primary while a slow sibling still moves, because commits may be waiting for either.</summary>
