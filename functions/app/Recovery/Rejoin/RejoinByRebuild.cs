@@ -296,21 +296,20 @@ public sealed class RejoinByRebuild(
         CancellationToken cancellationToken
     )
     {
-        if (successor.SeenAt - successor.FindStart() > ProofWait)
-        {
-            return;
-        }
-
         var topology = await reader.ProbeAsync(ticket.ClusterId, ProbeTimeouts.Patient, dead: key, cancellationToken);
 
         // An openGauss standby that is still locked out, or that the successor has refused, names this server as its source.
         var standbys = topology
             .ReplicasOf(successor.Key)
             .Concat(topology.ReplicasOf(key).Where(standby => standby.Key.Engine == DatabaseEngine.OpenGauss));
-        if (standbys.Any(standby => standby is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: false }))
+        var isRecent = successor.SeenAt - successor.FindStart() <= ProofWait;
+        var unconnected = standbys.Where(standby =>
+            standby is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: false }
+        );
+        if (unconnected.Any(standby => isRecent || standby.Snapshot.Condition is { IsRefused: true }))
         {
             throw new InstanceOperationException(
-                $"{successor.Key} has just restarted, and a standby has not reconnected yet."
+                $"{successor.Key} has restarted, and a standby has not reconnected yet."
             );
         }
     }
