@@ -9,6 +9,8 @@ namespace Ham4Db.Agent.Fencing;
 /// </summary>
 internal class DataMark(DatabaseOptions options)
 {
+    private static readonly string[] RecoveryFiles = ["recovery.signal", "recovery.conf"];
+
     private readonly string _path = Path.Combine(options.DataFolder, "ham4db.mark");
 
     private string? _version;
@@ -19,7 +21,7 @@ internal class DataMark(DatabaseOptions options)
     /// </summary>
     public virtual DateTime? Read()
     {
-        if (File.Exists(Path.Combine(options.DataFolder, "recovery.signal")))
+        if (RecoveryFiles.Any(name => File.Exists(Path.Combine(options.DataFolder, name))))
         {
             return null;
         }

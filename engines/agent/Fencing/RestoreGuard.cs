@@ -31,6 +31,7 @@ internal sealed class RestoreGuard(
     private static readonly TimeSpan IdleTick = TimeSpan.FromSeconds(1);
 
     private (int Pid, DateTime Mark)? _written;
+    private bool _wasReadOnly;
     private string _problem = "";
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -53,19 +54,30 @@ internal sealed class RestoreGuard(
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
+        // An agent starts a server again when it withdraws a fence, so the mark counts until the lease has ended.
+        if (_wasReadOnly && !lease.IsRequired)
+        {
+            _written = null;
+        }
+
         if (process.Read().Process is not { Alive: true, Pid: var pid })
         {
             return;
         }
 
-        // An agent starts a server again when it withdraws a fence, so the mark counts until the lease has ended.
-        if (database.StartsReadOnly(pid))
+        _wasReadOnly = database.StartsReadOnly(pid);
+        if (_wasReadOnly)
         {
-            _written = lease.IsRequired && _written is { } kept ? kept with { Pid = pid } : null;
+            _written = _written is { } kept ? kept with { Pid = pid } : null;
         }
         else if (_written is { } written && written.Pid != pid && mark.Read() is { } found && found != written.Mark)
         {
             await JudgeRestoredAsync(pid, cancellationToken);
+        }
+        else if (!database.CanDemote && !lease.IsRequired)
+        {
+            // Until a standby has followed a new openGauss primary, the managers can replace it only while it runs.
+            _written = null;
         }
         else if (_written is not null || term.Exists())
         {
@@ -73,7 +85,7 @@ internal sealed class RestoreGuard(
         }
     }
 
-    // No file keeps openGauss a standby. Unless its lease shows that it is the primary, only its answer tells.
+    // No file keeps openGauss a standby. Once its lease has ended, only its answer shows its role.
     private async Task JudgeRestoredAsync(int pid, CancellationToken cancellationToken)
     {
         if (database.CanDemote || (lease.IsRequired && desk.State.FenceReason is null))

@@ -12,6 +12,7 @@ public sealed class DataMarkTests : IDisposable
     [InlineData("PG_VERSION", "15", true)]
     [InlineData("PG_VERSION", "17", false)]
     [InlineData("recovery.signal", "", false)]
+    [InlineData("recovery.conf", "", false)]
     public void Data_without_the_mark_is_restored_unless_it_is_upgraded_or_recovers_from_an_archive(
         string file,
         string content,

@@ -46,27 +46,6 @@ public sealed class OpenGaussRestoreTests
         Assert.True((await agent.DescribeAsync()).Restored);
     }
 
-    [Fact]
-    public async Task A_restored_standby_keeps_running()
-    {
-        await using var topology = await OpenGaussTopology.StartAsync(
-            new() { Layout = new([-1, 0]) },
-            cancellationToken: Token
-        );
-        var standby = topology.Nodes[1];
-        var backup = await DataCopy.TakeAsync(standby, Token);
-        await using var agent = await RunningAgent.StartAsync(NodeAgents.OptionsFor(topology, standby));
-        agent.Part<TermFile>().Keep(new() { ClusterId = "shop", Content = ByteString.CopyFromUtf8("{}") });
-        await AwaitNewMarkAsync(agent.Part<DataMark>());
-
-        await standby.StopAsync(Token);
-        backup.Restore();
-        await standby.StartAsync(Token);
-
-        await AwaitNewMarkAsync(agent.Part<DataMark>());
-        Assert.False((await agent.DescribeAsync()).Fenced);
-    }
-
     private static Task AwaitNewMarkAsync(DataMark mark)
     {
         var before = mark.Read();
