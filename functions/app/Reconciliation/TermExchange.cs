@@ -33,6 +33,7 @@ public sealed class TermExchange(
     private bool _isLearned;
     private bool _hasSeenCopy;
     private bool _hasSeenPlacement;
+    private bool _hasSeenSites;
     private Task _saving = Task.CompletedTask;
 
     /// <summary>
@@ -51,10 +52,11 @@ public sealed class TermExchange(
         cluster.State.Term is null && (_hasSeenCopy || time.GetElapsedTime(_createdAt) < TimeToRegister);
 
     /// <summary>Whether an agent has shown zones or sites that this new store adopts as soon as a majority has registered.</summary>
+    /// <remarks>The wait for sites has no limit, because only an operator may promote a standby site.</remarks>
     public bool AwaitsPlacement() =>
         _hasSeenPlacement
         && cluster.State is { TermRevision: 0, Desired.Placement: null }
-        && time.GetElapsedTime(_createdAt) < TimeToRegister;
+        && (_hasSeenSites || time.GetElapsedTime(_createdAt) < TimeToRegister);
 
     /// <summary>Whether the agents have to be asked before anything is decided.</summary>
     public bool IsReadDue()
@@ -83,6 +85,7 @@ public sealed class TermExchange(
         var copies = await terms.ReadAsync(cluster.Id, members, AgentTerms.ReadTimeout);
         _hasSeenCopy |= copies.Values.Any(kept => kept?.Term is { IsProtected: true });
         _hasSeenPlacement |= copies.Values.Any(kept => kept?.Desired.Placement is not null);
+        _hasSeenSites |= copies.Values.OfType<ClusterState>().Any(kept => SpansSites(kept, members));
         await ExpectPrimaryAsync(copies, cancellationToken);
         var newest = TermCopy.FindNewest(copies) ?? await AskUndiscoveredAsync(copies);
         Undiscovered =
@@ -130,6 +133,9 @@ public sealed class TermExchange(
         var first = protectedState with { TermRevision = protectedState.TermRevision + 1 };
         return await terms.TrySaveOnMajorityAsync(cluster.Id, first, Members, SaveTimeout);
     }
+
+    private static bool SpansSites(ClusterState copy, List<InstanceKey> members) =>
+        members.Intersect(TermCopy.MembersOf(copy)).Select(copy.FindSite).Distinct().Count() > 1;
 
     // A copy that lacks one of the present members stems from another cluster.
     private static List<InstanceKey> FindUndiscovered(IEnumerable<ClusterState?> copies, List<InstanceKey> members) =>
