@@ -1,3 +1,4 @@
+using System.Globalization;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.MySql.Connections;
@@ -12,6 +13,8 @@ namespace Ham4Db.Engines.MySql.Sessions;
 /// </content>
 internal sealed partial class MySqlSession
 {
+    private const string PauseEvent = "DISABLE ON SLAVE";
+
     private IReadOnlyList<KnownEvent> _storedEvents = [];
 
     /// <inheritdoc/>
@@ -109,7 +112,7 @@ internal sealed partial class MySqlSession
         {
             return;
         }
-        var problems = await AlterUnloggedAsync(events.Where(e => e.IsOn), "DISABLE ON SLAVE", cancellationToken);
+        var problems = await AlterUnloggedAsync(events.Where(e => e.IsOn), PauseEvent, cancellationToken);
         probe.Events.Follow(
             (await RunAsync("listing scheduled events", ScheduledEvents.List, cancellationToken)).Tables[0]
         );
@@ -145,7 +148,9 @@ internal sealed partial class MySqlSession
         List<string> problems = [];
         foreach (var next in events)
         {
-            if (await AlterAsync(next, how, cancellationToken) is { } refused)
+            var altering =
+                how == PauseEvent ? PauseAsync(next, cancellationToken) : AlterAsync(next, how, cancellationToken);
+            if (await altering is { } refused)
             {
                 problems.Add(refused);
             }
@@ -158,13 +163,31 @@ internal sealed partial class MySqlSession
     /// <returns>Why it was refused; null when it was not.</returns>
     private async Task<string?> AlterAsync(ScheduledEvent one, string how, CancellationToken cancellationToken)
     {
-        var answer = await connection.QueryAsync(
-            $"ALTER DEFINER = {one.QuotedDefiner} EVENT {one.Quoted} {how}",
-            options.OperationTimeout,
-            cancellationToken
-        );
+        var answer = await connection.QueryAsync(AlterStatement(one, how), options.OperationTimeout, cancellationToken);
         return answer.Error is { } refused ? $"{FailureClassifier.Clean(one.Quoted)}: {Why(refused)}" : null;
     }
+
+    // The event keeps its version, so that any manager can tell this pause from an operator's later change.
+    private async Task<string?> PauseAsync(ScheduledEvent one, CancellationToken cancellationToken)
+    {
+        if (Dialect.IsMariaDb && decimal.TryParse(one.Altered, CultureInfo.InvariantCulture, out var version))
+        {
+            var backdated = FormattableString.Invariant(
+                $"SET STATEMENT timestamp = {version} FOR {AlterStatement(one, PauseEvent)}"
+            );
+            var answer = await connection.QueryAsync(backdated, options.OperationTimeout, cancellationToken);
+            if (answer.Error is null)
+            {
+                return null;
+            }
+        }
+
+        // Where secure_timestamp forbids that, only this process recognizes the new version.
+        return await AlterAsync(one, PauseEvent, cancellationToken);
+    }
+
+    private static string AlterStatement(ScheduledEvent one, string how) =>
+        $"ALTER DEFINER = {one.QuotedDefiner} EVENT {one.Quoted} {how}";
 
     private string Why(MySqlException refused) =>
         refused.Number is 1044 or 1142 or 1227

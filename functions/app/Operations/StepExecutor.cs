@@ -18,6 +18,7 @@ public sealed class StepExecutor(
     TimeProvider time,
     RecoveryTimeline timeline,
     ControlInstance control,
+    WriteFence fence,
     IEnumerable<IOperationStep> actions
 )
 {
@@ -51,7 +52,7 @@ public sealed class StepExecutor(
                     ticket,
                     stop =>
                         step.Action == StepAction.Writable
-                            ? GrantAsync(target, stop)
+                            ? GrantAsync(ticket, target, stop)
                             : RunActionAsync(
                                 new StepRun(ticket, step, session, engines) { ReconnectAsync = ReconnectAsync },
                                 stop
@@ -69,12 +70,16 @@ public sealed class StepExecutor(
     }
 
     // Outside a protected cluster, the operator may have no replica left and wants commits that do not wait.
-    private static async Task GrantAsync(EpochSession target, CancellationToken cancellationToken)
+    private async Task GrantAsync(EpochTicket ticket, EpochSession target, CancellationToken cancellationToken)
     {
         var state = await target.EnsureInChargeAsync(cancellationToken);
         var isProtected = state.Term is { IsProtected: true } term && term.Key == target.Key;
         var commits = isProtected ? await target.ReadReopeningAsync(cancellationToken) : CommitSettings.Unchanged;
         await WriteAccess.GrantAsync(target, new WriteGrant(commits, EnsureLocksAsync: null), cancellationToken);
+        if (isProtected)
+        {
+            await fence.ResumeEventsAsync(ticket, target, cancellationToken);
+        }
     }
 
     private async Task RunActionAsync(StepRun run, CancellationToken cancellationToken)

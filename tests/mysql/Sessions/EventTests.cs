@@ -188,6 +188,36 @@ public sealed class EventTests
         Assert.Contains("on_: ENABLED, boss@%", await EventsAsync(lab.Replica));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Another_manager_resumes_what_a_fence_has_paused_and_not_what_an_operator_has(bool isFence)
+    {
+        await using var lab = await StartAsync(Flavor.MariaDb, "EVENT, SET USER");
+        var stored = (await lab.ProbeAsync(lab.Primary)).ScheduledEvents!;
+
+        // Versions have a resolution of one second.
+        await Task.Delay(Lab.Second, Token);
+        await using var fencing = await lab.SessionAsync(lab.Primary);
+        await (
+            isFence
+                ? fencing.SetEventsAsync(enabled: false, Token)
+                : lab.Primary.ExecuteAsync(
+                    $"ALTER DEFINER = boss@'%' EVENT {lab.Topology.DemoSchema}.on_ DISABLE ON SLAVE",
+                    Token
+                )
+        );
+        Assert.Contains("on_: SLAVESIDE_DISABLED, boss@%", await EventsAsync(lab.Primary));
+        using var other = lab.NewEngine(lab.Options);
+        await using var undoing = await other.OpenSessionAsync(Lab.Key(lab.Primary), Lab.Second * 5, Token);
+        undoing.RecallEvents(stored);
+
+        var refusal = await Record.ExceptionAsync(() => undoing.SetEventsAsync(enabled: true, Token));
+
+        Assert.Equal(isFence, refusal is null);
+        Assert.Equal(isFence, (await EventsAsync(lab.Primary)).Contains("on_: ENABLED, boss@%"));
+    }
+
     private static async Task<Lab> StartAsync(Flavor flavor, string rights, bool semiSync = false)
     {
         var lab = await Lab.StartAsync(flavor, semiSync: semiSync, settings: ["event-scheduler=ON"]);

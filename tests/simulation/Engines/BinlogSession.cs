@@ -263,7 +263,9 @@ internal sealed partial class BinlogSession(BinlogEngine engine, BinlogServer se
     public Task TurnAwayReplicasAsync(IReadOnlyList<InstanceKey> replicas, CancellationToken cancellationToken) =>
         Task.CompletedTask;
 
-    public Task SetEventsAsync(bool enabled, CancellationToken cancellationToken) => Task.CompletedTask;
+    // A fence leaves MySQL's events enabled, because super_read_only stops them.
+    public Task SetEventsAsync(bool enabled, CancellationToken cancellationToken) =>
+        RunAtOnceAsync(() => Server.RunsEvents = enabled || (Server.RunsEvents && Server is MySqlServer));
 
     public Task SetStandbyNamesAsync(string names, CancellationToken cancellationToken) => Task.CompletedTask;
 

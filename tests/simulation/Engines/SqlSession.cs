@@ -118,6 +118,24 @@ internal abstract class SqlSession<TServer> : IAsyncDisposable
     protected Task<T> RunAsync<T>(Func<T> statement, CancellationToken cancellationToken) =>
         SendAsync<T>(answer => answer(Execute(statement)), cancellationToken);
 
+    /// <summary>Runs a statement that takes no simulated time, and fails if the connection is broken at this moment.</summary>
+    protected Task RunAtOnceAsync(Action statement)
+    {
+        if (
+            _isLost
+            || _connection.IsClosed
+            || _peer.IsDead
+            || !Server.IsResponsive
+            || !Engine.World.Network.Connects(Engine.Process.Host, Server.Host)
+        )
+        {
+            throw new InstanceUnreachableException(CallFailure.Disconnected.At(Key));
+        }
+
+        statement();
+        return Task.CompletedTask;
+    }
+
     private bool Apply(string what, Action change)
     {
         Engine.World.TellChange(Engine.Process.Host, Server, what);

@@ -11,6 +11,8 @@ internal sealed class ConvergenceRule(Truth truth, LossRule losses)
     public bool IsRouteRight =>
         truth.Site.Router is not { } router || (router.Writer == truth.Primary && !router.IsHeld);
 
+    public bool AreEventsRight => !truth.Setup.IsProtected || truth.Primary is not BinlogServer { RunsEvents: false };
+
     private bool IsPrimaryWriting => truth.IsWriting && truth.Acknowledgments[^1].Server == truth.Primary;
 
     // An operator who takes a replica out also takes out those that follow it.
@@ -52,6 +54,11 @@ internal sealed class ConvergenceRule(Truth truth, LossRule losses)
         foreach (var member in Members)
         {
             Judge(member, said, explanation);
+        }
+
+        if (IsPrimaryWriting && !AreEventsRight && truth.Now - truth.WritingSince > truth.Notice)
+        {
+            truth.Report(ViolationKind.StoppedEvents, $"The scheduled events on {truth.Primary} are disabled.");
         }
 
         if (IsPrimaryWriting && !IsRouteRight && truth.Now - truth.WritingSince > truth.Notice)

@@ -132,6 +132,7 @@ internal sealed class Judge : IDisposable
         if (
             wholeFor <= Truth.Gap
             || !_convergence.IsRouteRight
+            || !_convergence.AreEventsRight
             || (!_placement.IsInPlace && Truth.TakenOut.Count == 0)
             || Truth.World.Network.LateChanges > 0
         )

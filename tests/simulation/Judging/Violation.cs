@@ -16,6 +16,7 @@ internal enum ViolationKind
     MemberLeftOut,
     SilentDifference,
     WrongPlacement,
+    StoppedEvents,
     FalseHealth,
     FalseAlert,
     FalseLoss,
@@ -45,7 +46,8 @@ internal sealed record Violation(ViolationKind Kind, string Text)
             or ViolationKind.NoWrites
             or ViolationKind.MemberLeftOut
             or ViolationKind.SilentDifference
-            or ViolationKind.WrongPlacement => "G7",
+            or ViolationKind.WrongPlacement
+            or ViolationKind.StoppedEvents => "G7",
             ViolationKind.FalseHealth
             or ViolationKind.FalseAlert
             or ViolationKind.FalseLoss

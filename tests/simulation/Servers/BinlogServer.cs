@@ -43,6 +43,9 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
 
     public bool IsReplicaEnabled { get; set; }
 
+    /// <summary>Whether its scheduled events are enabled. That is stored with the data, so it survives a restart.</summary>
+    public bool RunsEvents { get; set; }
+
     public long TimeoutMilliseconds { get; set; }
 
     /// <summary>The channel's source; null without a channel.</summary>
@@ -175,6 +178,7 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
         StopApplier();
         DiscardRelayLog();
         SourceHost = address;
+        RunsEvents &= address is null;
         LastSource = null;
         IsRefused = false;
         HasApplierError = false;
@@ -230,12 +234,14 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
     public override Backup TakeBackup()
     {
         var (log, files, source) = (Log.ToArray(), Files.ToArray(), SourceHost);
+        var ranEvents = RunsEvents;
         return new(Now, Restore);
 
         void Restore()
         {
             ChangeSource(source);
             Replace(log);
+            RunsEvents = ranEvents;
             Files.Clear();
             Files.AddRange(files);
         }
@@ -262,6 +268,7 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
         if (source is null)
         {
             SetSourceEnabled(Setup.Waiting != Scenarios.Waiting.Never);
+            RunsEvents = true;
             SetReadOnly(false);
             return;
         }

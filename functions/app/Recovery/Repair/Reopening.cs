@@ -15,6 +15,7 @@ namespace Ham4Db.Functions.Recovery.Repair;
 public sealed class Reopening(
     TopologyReader reader,
     EpochSessionFactory sessions,
+    WriteFence fence,
     Ham4DbOptions options,
     TimeProvider time
 )
@@ -50,6 +51,9 @@ public sealed class Reopening(
             _ => GrantAsync(primary, input.Plan, claim, cancellationToken),
             cancellationToken
         );
+
+        // The fence of an aborted recovery has disabled the events, and a restart does not undo that.
+        await fence.ResumeEventsAsync(input.Ticket, primary, cancellationToken);
 
         // A host that loses power closes no connection, and the reconciler repairs that only after this recovery.
         var stale = Differences
