@@ -11,7 +11,11 @@ namespace Ham4Db.Engines.MySql.Sessions;
 /// </summary>
 internal static class SemiSyncUnblocker
 {
+    private const string FindWaitingCommits =
+        $"SELECT ID FROM information_schema.PROCESSLIST WHERE {ClientConnections.AwaitsAcknowledgment}";
+
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan TimeOff = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ArrivalPause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Returns when the switch has ended, or when nothing more can be done for it.</summary>
@@ -48,21 +52,26 @@ internal static class SemiSyncUnblocker
 
         await ClientConnections.EndAsync(helper, timeout, cancellationToken);
         var enabled = await SemiSyncSwitch.EnabledAsync(helper, SemiSyncSwitch.Source, timeout, cancellationToken);
-        foreach (var name in enabled)
+        var mayWait = enabled.Count > 0;
+        for (
+            var left = timeout;
+            mayWait && left > TimeSpan.Zero && await IsBlockedAsync();
+            left -= (Grace * 2) + TimeOff
+        )
         {
-            if (await IsBlockedAsync())
-            {
-                await ReleaseCommitsAsync(helper, name, switching, timeout, cancellationToken);
-            }
+            await helper.ExecuteAsync(ReleaseCommits(enabled[0], connectionId), timeout, CancellationToken.None);
+
+            // A commit that woke too late, or was queued behind the others, waits again.
+            mayWait =
+                !await EndsAsync(switching, Grace, cancellationToken)
+                && (await helper.ExecuteAsync(FindWaitingCommits, timeout, cancellationToken)).Scalar is not null;
         }
 
         async Task<bool> IsBlockedAsync()
         {
-            var question =
-                $"SELECT ID FROM information_schema.PROCESSLIST WHERE ID = {connectionId} AND COMMAND = 'Query' AND INFO LIKE 'SET GLOBAL %read_only = ON%'";
             for (var pause = Grace; !await EndsAsync(switching, pause, cancellationToken); pause = ArrivalPause)
             {
-                var running = await helper.ExecuteAsync(question, timeout, cancellationToken);
+                var running = await helper.ExecuteAsync(FindSwitch(connectionId), timeout, cancellationToken);
                 if (running.Scalar is not null)
                 {
                     return true;
@@ -73,19 +82,18 @@ internal static class SemiSyncUnblocker
         }
     }
 
-    // Semi-synchronous replication is switched on again even if the help is canceled in between.
-    private static async Task ReleaseCommitsAsync(
-        ServerConnection helper,
-        string name,
-        Task switching,
-        TimeSpan timeout,
-        CancellationToken cancellationToken
-    )
-    {
-        await helper.ExecuteAsync($"SET GLOBAL {name} = OFF", timeout, CancellationToken.None);
-        await Task.WhenAny(switching, Task.Delay(timeout, cancellationToken));
-        await helper.ExecuteAsync($"SET GLOBAL {name} = ON", timeout, CancellationToken.None);
-    }
+    private static string FindSwitch(uint connectionId) =>
+        $"SELECT ID FROM information_schema.PROCESSLIST WHERE ID = {connectionId} AND COMMAND = 'Query' AND INFO LIKE 'SET GLOBAL %read_only = ON%'";
+
+    // One request, so that the server turns the wait on again even if this manager fails. If it arrives late, it does nothing.
+    private static string ReleaseCommits(string name, uint connectionId) =>
+        FormattableString.Invariant(
+            $"""
+            SET GLOBAL {name} = IF(@ham4db_releases := EXISTS ({FindSwitch(connectionId)}), 0, @@global.{name});
+            DO SLEEP({TimeOff.TotalSeconds});
+            SET GLOBAL {name} = IF(@ham4db_releases, 1, @@global.{name})
+            """
+        );
 
     private static void Discard(Task<ServerConnection> opening) =>
         _ = opening.ContinueWith(

@@ -34,7 +34,10 @@ internal sealed record CommitSettings(bool? Waits = null, int? Count = null, Sem
         var desired = state.Desired.Durability;
         var isSameProcess =
             state.Term is { Process: { } process } term && term.Key == primary.Key && process == primary.StartedAt;
-        if (isSameProcess || desired.Acknowledgers == 0 || SemiSyncSafety.Of(primary) is null)
+
+        // A fence turns the wait off for a moment, and can be interrupted there.
+        var hasLostWait = state.Term is { IsProtected: true } && !primary.SemiSync.SourceEnabled;
+        if ((isSameProcess && !hasLostWait) || desired.Acknowledgers == 0 || SemiSyncSafety.Of(primary) is null)
         {
             return Unchanged;
         }

@@ -112,6 +112,18 @@ public sealed class TermTests
         Assert.Equal(waits, CommitSettings.ForReopening(state, server).Waits);
     }
 
+    [Fact]
+    public void A_protected_primary_whose_fence_was_interrupted_gets_its_durability_before_its_writes()
+    {
+        var state = new ClusterState
+        {
+            Term = Open with { IsProtected = true },
+            Desired = new() { Durability = new() { Acknowledgers = 1 } },
+        };
+
+        Assert.True(CommitSettings.ForReopening(state, Server(Started, isReadOnly: true)).Waits);
+    }
+
     private static InstanceSnapshot Server(DateTimeOffset startedAt, bool isReadOnly) =>
         new()
         {
