@@ -19,6 +19,22 @@ namespace Ham4Db.Functions.Tests.ServiceDiscovery;
 
 public sealed class ProxySqlPublisherTests
 {
+    [Theory]
+    [InlineData(1000, "20:127.0.0.2*1000 ")]
+    [InlineData(0, "20:127.0.0.2 ")]
+    public async Task A_new_reader_gets_a_share_of_the_reads(int weight, string expected)
+    {
+        await using var proxy = new ProxySqlAdminServer();
+        proxy.Add(10, "127.0.0.1");
+        proxy.Add(20, "127.0.0.3", weight);
+        await using var host = await HostAsync(proxy.Key);
+        await AddAsync(host);
+
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+
+        Assert.Contains(expected, proxy.Runtime, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Hostgroups_follow_a_failover_and_an_old_primary_gets_no_traffic()
     {
@@ -97,7 +113,7 @@ public sealed class ProxySqlPublisherTests
         host.Fleet[keys[2]].LagSeconds = 100;
         await host.ProbeAsync();
         _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
-        await UntilAsync(() => proxy.Runtime == "10:127.0.0.1 20:127.0.0.2 20:127.0.0.3*7-off");
+        await UntilAsync(() => proxy.Runtime == "10:127.0.0.1 20:127.0.0.2*7 20:127.0.0.3*7-off");
 
         await using var session = await host.Service<RouterList>().All()[0].OpenAsync([], ApiHost.Cancellation);
         await session.HoldAsync(ApiHost.Cancellation);
@@ -109,7 +125,7 @@ public sealed class ProxySqlPublisherTests
         );
         host.Fleet[keys[2]].LagSeconds = 0;
         await host.ProbeAsync();
-        await UntilAsync(() => proxy.Runtime == "10:127.0.0.1 20:127.0.0.2 20:127.0.0.3*7");
+        await UntilAsync(() => proxy.Runtime == "10:127.0.0.1 20:127.0.0.2*7 20:127.0.0.3*7");
     }
 
     [Fact]
@@ -213,7 +229,7 @@ public sealed class ProxySqlPublisherTests
         var refused = await host.GetAsync("/api/graceful-master-takeover-auto/shop/127.0.0.2/3306");
         Assert.Contains("readonly database", refused.Error, StringComparison.Ordinal);
         proxy.Answer("PRAGMA query_only = OFF");
-        await UntilAsync(() => proxy.Runtime == "10:127.0.0.1 20:127.0.0.2 20:127.0.0.3*7-off");
+        await UntilAsync(() => proxy.Runtime == "10:127.0.0.1 20:127.0.0.2*7 20:127.0.0.3*7-off");
     }
 
     [Fact]

@@ -66,15 +66,12 @@ internal static class ProxySqlPlan
                 .Select(Delete)
         );
         var missing = readers.Where(key => key != primary && !Has(reader, key)).ToList();
-        // A reader is used as its siblings are; the weight is each server's own.
+        // A reader is used as its siblings are.
         var sibling = present.FirstOrDefault(server => readers.Any(key => server.Is(reader, key)))
             ?? present.FirstOrDefault(server => server.Is(reader, primary))
             ?? present.FirstOrDefault(server => server.Hostgroup == writer);
-        statements.AddRange(
-            missing.Select(key =>
-                Insert(reader, key, sibling?.Settings.Where(setting => setting.Key != "weight") ?? [])
-            )
-        );
+        var inherited = Inherit(sibling, present.Where(server => server.Hostgroup == reader));
+        statements.AddRange(missing.Select(key => Insert(reader, key, inherited)));
         statements.AddRange(
             banned.Where(key => Has(reader, key)).Select(key => Delete(new ProxySqlServer(reader, key.Host, key.Port)))
         );
@@ -96,7 +93,7 @@ internal static class ProxySqlPlan
         }
         else if (!Has(reader, primary) && serving == 0)
         {
-            statements.Add(Insert(reader, primary, sibling?.Settings.Where(setting => setting.Key != "weight") ?? []));
+            statements.Add(Insert(reader, primary, inherited));
         }
         else if (present.FirstOrDefault(server => server.Is(reader, primary) && server.IsSuspended) is { } own)
         {
@@ -134,6 +131,17 @@ internal static class ProxySqlPlan
             string.Concat(known.Select(setting => $", {Quote(setting.Value)}"))
         );
         return $"INSERT OR IGNORE INTO mysql_servers (hostgroup_id, hostname, port, comment{names}) VALUES ({Number(hostgroup)}, {Quote(key.Host)}, {Number(key.Port)}, 'ham4db'{values})";
+    }
+
+    // With ProxySQL's default weight of 1, a former primary would get almost no reads beside heavier siblings.
+    private static List<KeyValuePair<string, string>> Inherit(
+        ProxySqlServer? sibling,
+        IEnumerable<ProxySqlServer> readers
+    )
+    {
+        var lowest = readers.Select(server => server.Weight).Where(weight => weight > 0).DefaultIfEmpty(1).Min();
+        var settings = sibling?.Settings.Where(setting => setting.Key != "weight") ?? [];
+        return lowest == 1 ? [.. settings] : [.. settings, new("weight", Number(lowest))];
     }
 
     private static bool IsAmong(ProxySqlServer server, IReadOnlyList<InstanceKey> keys) =>

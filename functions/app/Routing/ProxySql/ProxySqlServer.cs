@@ -27,7 +27,16 @@ internal sealed record ProxySqlServer(int Hostgroup, string Host, int Port)
     /// <summary>ProxySQL avoids it after connection errors.</summary>
     public bool IsShunned { get; init; }
 
-    public bool HasZeroWeight => Settings.Contains(new("weight", "0"));
+    public bool HasZeroWeight => Weight == 0;
+
+    public int Weight =>
+        int.TryParse(
+            Settings.FirstOrDefault(setting => setting.Key == "weight").Value,
+            CultureInfo.InvariantCulture,
+            out var weight
+        )
+            ? weight
+            : 1;
 
     /// <summary>Ham4Db did so, and may undo it.</summary>
     public bool IsSuspended { get; init; }
