@@ -10,6 +10,7 @@ internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, Rebui
     private const string OldPrefix = "ham4db-old-";
     private const string OldLogsPrefix = OldPrefix + "logs-";
 
+    private const string StraySuffix = "-stray";
     private static readonly string[] OwnExtensions = [".cnf", ".pem", ".crt", ".key", ".enc", ".flag", ".err"];
 
     public string Copy => Path.Combine(options.MySql.WorkFolder, "ham4db-copy");
@@ -37,7 +38,7 @@ internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, Rebui
 
     public void Install()
     {
-        Once("emptied", (folder, aside) => MoveInto(aside, FilesIn(folder)));
+        Once("emptied", SetAside);
         MoveInto(options.DataFolder, Folders.Entries(Copy).Where(path => !IsOwn(path)));
         DurableFile.SyncFileSystem(options.DataFolder);
     }
@@ -47,9 +48,9 @@ internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, Rebui
         // Before this mark, whatever is in place is old data.
         if (journal.Has(order, "emptied"))
         {
-            Once("rejected", (folder, aside) => MoveInto(aside + ".rejected", FilesIn(folder)));
+            Once("rejected", (folder, aside) => SetAside(folder, aside + ".rejected"));
         }
-        Once("restored", (folder, aside) => MoveInto(folder, Folders.Entries(aside)));
+        Once("restored", PutBack);
         foreach (var aside in OldFolders)
         {
             Directory.Delete(aside);
@@ -73,6 +74,29 @@ internal sealed class DataSwap(DatabaseOptions options, FileLayout layout, Rebui
                 e
             );
         }
+    }
+
+    private void SetAside(string folder, string aside)
+    {
+        MoveNamesakesAway(folder, Folders.Entries(aside));
+        MoveInto(aside, FilesIn(folder));
+    }
+
+    private void PutBack(string folder, string aside)
+    {
+        MoveNamesakesAway(folder, Folders.Entries(aside));
+        MoveInto(folder, Folders.Entries(aside));
+    }
+
+    // After a power failure, systemd starts the server on the incomplete directory, and the server creates what it misses.
+    private void MoveNamesakesAway(string folder, string[] entries)
+    {
+        var aside = Places.First(place => place.Folder == folder).Aside;
+        var unused = Enumerable
+            .Range(1, int.MaxValue)
+            .Select(number => Path.Combine(aside + StraySuffix, $"{number}"))
+            .First(path => !Path.Exists(path));
+        MoveInto(unused, entries.Select(entry => Path.Combine(folder, Path.GetFileName(entry))).Where(Path.Exists));
     }
 
     private void Once(string mark, Action<string, string> move)
