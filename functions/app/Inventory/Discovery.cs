@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
+using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Configuration.Hosts;
@@ -240,7 +241,8 @@ public sealed class Discovery(
         {
             return (null, false);
         }
-        var (answering, silent) = (new List<InstanceSnapshot>(), false);
+        List<InstanceSnapshot> answering = [];
+        List<DirectoryEntry> silent = [];
         foreach (
             var entry in directory
                 .At(DirectoryEntry.IdentityOf(snapshot))
@@ -248,9 +250,9 @@ public sealed class Discovery(
         )
         {
             var there = await ProbeAsync(entry.Key, cancellationToken);
-            silent |= there.Snapshot is null;
             if (there.Snapshot is not { } known)
             {
+                silent.Add(entry);
                 continue;
             }
             answering.Add(known);
@@ -265,16 +267,44 @@ public sealed class Discovery(
             return (there, false);
         }
 
-        // The identity of PostgreSQL is that of its whole cluster: there one more primary is a copy, unless a member is missing that it may be.
         var isCopy = snapshot.Key.Engine switch
         {
             DatabaseEngine.MySql => answering.Count > 0,
             DatabaseEngine.PostgreSql => snapshot.Replication is null
-                && !silent
-                && answering.Any(known => known.Replication is null),
+                && await IsExtraPrimaryAsync(snapshot, answering, silent, cancellationToken),
             _ => false,
         };
         return (null, isCopy);
+    }
+
+    // The identity of PostgreSQL is that of its whole cluster. One more primary is a copy, unless it may be a missing member,
+    // or the successor of one.
+    private async Task<bool> IsExtraPrimaryAsync(
+        InstanceSnapshot found,
+        List<InstanceSnapshot> answering,
+        List<DirectoryEntry> silent,
+        CancellationToken cancellationToken
+    )
+    {
+        var hasOtherPrimary = answering.Exists(known => known.Replication is null);
+        foreach (var entry in silent)
+        {
+            var members = await store.Members.ListAsync(entry.ClusterId, cancellationToken);
+            if (members.FirstOrDefault(member => member.Key == entry.Key)?.Snapshot is not { } last || !RanBeside(last))
+            {
+                return false;
+            }
+
+            hasOtherPrimary |= last.Replication is null && PositionOf(last).DivergesFrom(PositionOf(found));
+        }
+
+        return hasOtherPrimary;
+
+        // Both times are the manager's, so the servers' clocks do not matter.
+        bool RanBeside(InstanceSnapshot last) =>
+            last.StartedAt is not null && last.StartedAt != found.StartedAt && found.FindStart() < last.SeenAt;
+
+        static GtidSet PositionOf(InstanceSnapshot server) => GtidSet.Parse(GtidKind.Wal, server.ExecutedGtidSet);
     }
 
     private ProbeOutcome Ignored(InstanceKey key)
