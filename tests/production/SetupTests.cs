@@ -193,6 +193,31 @@ public sealed class SetupTests(Supplies supplies)
         await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
     }
 
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task The_host_of_a_failed_primary_is_replaced(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab);
+        await lab.AddAsync([.. Smallest, "db4"]);
+        await JoinAsync(shop);
+        await shop.RunAsync("m1", Create);
+        await shop.StartWritingAsync([.. Servers, "db4"]);
+        var failed = await shop.FindPrimaryAsync();
+
+        await shop.SurviveAsync("replacement", async () =>
+        {
+            await lab.ControlAsync("off", failed);
+            await shop.UntilWrittenAsync(DateTimeOffset.UtcNow);
+            await shop.RunAsync("db4", "ham4db-agent join m1:3000 --token TOKEN");
+            await shop.RunAsync("m1", "ham4db replica add db4 --cluster shop");
+            await shop.RunAsync("m1", $"ham4db hosts remove {failed}");
+            shop.Servers.Remove(failed);
+            shop.Servers.Add("db4");
+        });
+
+        await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
     [LongFact]
     public async Task A_manager_joins_while_a_database_host_is_down()
     {

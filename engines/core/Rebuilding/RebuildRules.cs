@@ -2,6 +2,7 @@ using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Reconciliation;
+using Ham4Db.Core.Sites;
 
 namespace Ham4Db.Core.Rebuilding;
 
@@ -54,7 +55,12 @@ public static class RebuildRules
                 is { } follower
         )
         {
-            yield return $"{follower.Key} replicates from {key}. Relocate it first.";
+            // The reconciler would move a follower back to the leader of its site.
+            var remedy =
+                topology.IsAtStandbySite(member) && !member.IsDemoted && StandbyLeader.Of(topology, member)?.Key == key
+                    ? $"Give its site another leader first, with 'ham4db place {key} --promote never'."
+                    : "Relocate it first.";
+            yield return $"{follower.Key} replicates from {key}. {remedy}";
         }
         if (member.Snapshot is { IsMultiSource: true } or { GroupName.Length: > 0 })
         {

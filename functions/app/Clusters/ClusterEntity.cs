@@ -262,6 +262,14 @@ public sealed partial class ClusterEntity(
     /// <summary>Notes that a demoted primary, which could not be fenced at the time, accepts no writes now.</summary>
     public async Task ConfirmFence(InstanceKey key) => await DecideAsync(state => ConfirmFenceAsync(state, key));
 
+    /// <summary>Notes that an operator has removed a former primary from the cluster.</summary>
+    /// <returns>Whether the server is demoted.</returns>
+    public async Task<bool> ForgetDemoted(InstanceKey key)
+    {
+        var decided = await DecideAsync(state => DemotionTransitions.Forget(state, key));
+        return decided.Demoted.Any(demoted => demoted.Key == key);
+    }
+
     /// <summary>Ends the demotion of a server that is the primary again.</summary>
     /// <returns>False if it is still demoted, because the cluster has changed since the facts were checked.</returns>
     public async Task<bool> AcceptPrimary(AcceptPrimary accept)

@@ -21,6 +21,7 @@ public static class ClusterOperations
     public const string CloseOperation = "CloseOperation";
     public const string CloseRecovery = "CloseRecovery";
     public const string ConfirmFence = "ConfirmFence";
+    public const string ForgetDemoted = "ForgetDemoted";
     public const string Detect = "Detect";
     public const string EndDowntime = "EndDowntime";
     public const string EndMaintenance = "EndMaintenance";

@@ -190,7 +190,7 @@ public sealed class TermExchange(
             var key in copy
                 .Desired.Members.Select(member => member.Key)
                 .Where(key => key != copy.Term!.Key)
-                .Union(copy.Demoted.Select(demoted => demoted.Key))
+                .Union(copy.Demoted.Where(demoted => !demoted.IsForgotten).Select(demoted => demoted.Key))
         )
         {
             var demotion = copy.Demoted.FirstOrDefault(demoted => demoted.Key == key);

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.ReadModel;
@@ -89,6 +90,23 @@ internal sealed class Instances(
     {
         var entry = await store.Directory.FindAsync(key, cancellationToken)
             ?? throw OperationException.NotFound($"ForgetInstance(): instance {key} not found");
+        var state = await store.States.GetAsync(entry.ClusterId, cancellationToken);
+        if (
+            state.TermRevision > 0
+            && state.Term?.Key != entry.Key
+            && state.Demoted.Any(demoted => demoted.Key == entry.Key)
+        )
+        {
+            await CallClusterEntity.CallAsync<bool>(
+                store,
+                caller.Client,
+                entry.ClusterId,
+                ClusterOperations.ForgetDemoted,
+                entry.Key,
+                cancellationToken
+            );
+        }
+
         await RemoveAsync(entry, cancellationToken);
         await audit.WriteAsync("forget", entry.ClusterId, key, caller, $"{key} was forgotten.");
         var left = await store.Directory.GetAsync(cancellationToken);

@@ -58,7 +58,7 @@ internal sealed class AccountSteps(
             catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
             {
                 throw SetupAttempt.NotYet(
-                    $"{host.Name} does not accept the new accounts yet. Check that it replicates from the primary, and listens on its address."
+                    $"{host.Name} does not accept the new accounts yet. Check that it replicates from the primary, and listens on its address. If it is gone for good, run 'ham4db hosts remove {host.Name}'."
                 );
             }
         }
@@ -96,7 +96,9 @@ internal sealed class AccountSteps(
         );
         if (behind is not null)
         {
-            throw SetupAttempt.NotYet($"{behind.Key} has not changed to the new replication account yet.");
+            throw SetupAttempt.NotYet(
+                $"{behind.Key} has not changed to the new replication account yet. That waits while it is downtimed or stopped, and while recoveries are disabled."
+            );
         }
 
         await Task.Delay(Enrollment.Spread, time, attempt.Cancellation);

@@ -201,7 +201,18 @@ internal sealed class ClusterSteps(
         }
 
         List<ProtectionLack> Relevant(ClusterProtection protection) =>
-            [.. protection.Lacks.Where(lack => attempt.Cluster.Hosts.Count > 2 || !lack.IsUsualForPair())];
+            [
+                .. protection
+                    .Lacks.Where(lack => attempt.Cluster.Hosts.Count > 2 || !lack.IsUsualForPair())
+                    .Where(lack => lack.Servers.Count == 0 || !lack.Servers.All(IsBeingReplaced)),
+            ];
+
+        // The replacement of a failed host is added before that host is removed.
+        bool IsBeingReplaced(InstanceKey key) =>
+            attempt.Cluster.Run is { Action: SetupAction.Add } run
+            && !run.Named.Contains(key.Host)
+            && key != topology.Primary?.Key
+            && topology.Members.GetValueOrDefault(key) is { IsLastCheckValid: false };
     }
 
     private static string Describe(List<ProtectionLack> lacks) =>

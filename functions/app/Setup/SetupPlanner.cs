@@ -57,6 +57,7 @@ internal sealed partial class SetupPlanner(
             case SetupAction.Create or SetupAction.Add:
                 await PlanCopiesAsync(plan, topology, cancellationToken);
                 PlanProtection(plan, whenTooFew);
+                plan.Notes.AddRange(DescribeFailed(plan, topology));
                 break;
             case SetupAction.Protect:
                 await PlanProtectAsync(plan, cancellationToken);
@@ -95,6 +96,13 @@ internal sealed partial class SetupPlanner(
             yield return $"{host} holds data. {advice}";
         }
     }
+
+    private static IEnumerable<string> DescribeFailed(SetupPlan plan, ClusterTopology? topology) =>
+        (topology?.Members.Values ?? [])
+            .Where(member => !member.IsLastCheckValid && !plan.Named.Contains(member.Key.Host))
+            .Select(member =>
+                $"{member.Key} does not respond. {plan.Name} is not protected until it returns, or you run 'ham4db hosts remove {member.Key.Host}'."
+            );
 
     private static void PlanProtection(SetupPlan plan, ShortfallPolicy? whenTooFew)
     {

@@ -41,6 +41,33 @@ public sealed class TermCopyTests
     }
 
     [Fact]
+    public void A_removed_former_primary_counts_toward_no_majority()
+    {
+        var removed = First with { Host = "db-0" };
+        var before = Backup with
+        {
+            Demoted =
+            [
+                new()
+                {
+                    Key = removed,
+                    RecoveryUid = "r",
+                    At = Now,
+                },
+            ],
+        };
+
+        var after = TermCopy.Revise(before, DemotionTransitions.Forget(before, removed));
+
+        Assert.Null(AskTwoAgents(TermCopy.Of(before)));
+        Assert.Equal(before.TermRevision + 1, AskTwoAgents(TermCopy.Of(after))?.TermRevision);
+        Assert.Single(after.Demoted);
+
+        static ClusterState? AskTwoAgents(ClusterState copy) =>
+            TermCopy.FindNewest(new Dictionary<InstanceKey, ClusterState?> { [First] = copy, [Second] = copy });
+    }
+
+    [Fact]
     public void A_store_that_has_promoted_before_it_learned_the_term_gets_its_rules_once()
     {
         var copy = Backup with { Desired = Backup.Desired with { Placement = new() { AcrossZones = true } } };

@@ -57,6 +57,13 @@ internal static class DemotionTransitions
             Demoted = [.. state.Demoted.Select(d => d.Key == key ? d with { IsUnfenced = false } : d)],
         };
 
+    /// <summary>The decisions after an operator has removed a former primary.</summary>
+    public static ClusterState Forget(ClusterState state, InstanceKey key) =>
+        state with
+        {
+            Demoted = [.. state.Demoted.Select(d => d.Key == key ? d with { IsForgotten = true } : d)],
+        };
+
     /// <summary>The recovery without its warning that the old primary is not fenced.</summary>
     public static RecoveryRecord ConfirmFence(RecoveryRecord recovery, InstanceKey key) =>
         recovery with

@@ -97,6 +97,9 @@ public sealed record DemotedInstance : StoredRecord
     /// <summary>It could not be fenced when it was demoted, and no probe has seen it read-only since.</summary>
     public bool IsUnfenced { get; init; }
 
+    /// <summary>An operator has removed it, so its agent counts toward no majority. It is still fenced if it returns.</summary>
+    public bool IsForgotten { get; init; }
+
     /// <summary>The manager's clock at the demotion; null in rows of releases that did not record it.</summary>
     public ClockMark? Clock { get; init; }
 

@@ -170,7 +170,7 @@ public static class TermCopy
         [
             .. state
                 .Desired.Members.Select(member => member.Key)
-                .Union(state.Demoted.Select(demoted => demoted.Key))
+                .Union(state.Demoted.Where(demoted => !demoted.IsForgotten).Select(demoted => demoted.Key))
                 .Union(state.Term is { } term ? [term.Key] : [])
                 .Order(),
         ];
