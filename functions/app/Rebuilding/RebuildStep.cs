@@ -287,7 +287,7 @@ public sealed class RebuildStep(
     )
     {
         var next = await attachment.AdvanceAsync(clusterId, rebuild, cancellationToken);
-        return next is { CanceledBy: not null, Goal: null }
+        return next is { CanceledBy: not null, Goal: null } && next.OwnToFetch == rebuild.OwnToFetch
             ? next.Finish(
                 $"{Canceled(next)} The server has the copy but no source, because the cluster has no working primary."
             )

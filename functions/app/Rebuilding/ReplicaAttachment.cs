@@ -55,13 +55,37 @@ public sealed class ReplicaAttachment(
         if (RebuildRules.WorkingPrimary(topology)?.Snapshot is not { } primary || primary.Key == key)
         {
             var state = await store.States.GetAsync(clusterId, cancellationToken);
-            return IsNeededAsCandidate(rebuild, topology, state)
+            return IsNeededAsCandidate(rebuild, topology, state) && !OwnFetch.HasSkipped(server, rebuild.OwnToFetch)
                 ? rebuild.Finish()
                 : rebuild with
                 {
                     Progress = "waiting for a primary",
                 };
         }
+
+        if (rebuild.OwnToFetch.Length == 0 && OwnFetch.FindMissing(server, primary) is { Length: > 0 } own)
+        {
+            return rebuild with { OwnToFetch = own };
+        }
+
+        // The second probe rules out a transaction that committed between the first one's reads.
+        if (
+            OwnFetch.HasSkipped(server, rebuild.OwnToFetch)
+            && OwnFetch.HasSkipped(await ProbeAsync(key, cancellationToken), rebuild.OwnToFetch)
+        )
+        {
+            await ChangeAsync(
+                clusterId,
+                rebuild,
+                key,
+                session => session.DetachAsync(cancellationToken),
+                cancellationToken
+            );
+            return rebuild.Finish(
+                $"{key} has skipped transactions that it wrote itself, and was detached. Rebuild it again."
+            );
+        }
+
         var source = await reader.SourceOfAsync(clusterId, server, cancellationToken);
         var isPointed =
             source == primary.Key
@@ -309,7 +333,11 @@ public sealed class ReplicaAttachment(
         {
             var own = topology.Desired.Find(server.Key);
             var acknowledges = own?.Source is null ? topology.Desired.Durability.Acknowledgers > 0 : own.Acknowledges;
-            var placed = topology.FindReplicaSide(server.Key, topology.Primary!.Key);
+
+            // A new server is no member yet, and the placement applies to it all the same.
+            var member = topology.Members.GetValueOrDefault(server.Key)
+                ?? new ClusterMember { Snapshot = server, Placement = topology.Desired.Placement };
+            var placed = member.FindReplicaSide(topology.Primary!);
             await session.SetSemiSyncReplicaAsync(
                 placed ?? (acknowledges || server.SemiSync.ReplicaEnabled),
                 cancellationToken

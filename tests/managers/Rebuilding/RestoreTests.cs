@@ -101,8 +101,8 @@ public sealed class RestoreTests
         Assert.Empty(lab.Leftovers(1));
     }
 
-    [Theory, LongData("mariadb"), LongData("mysql")]
-    public async Task A_physical_backup_restores_a_replica(string engine)
+    [Theory, LongData("mariadb", 1), LongData("mariadb", 0), LongData("mysql", 1)]
+    public async Task A_physical_backup_restores_a_replica(string engine, int server)
     {
         await using var lab = await RebuildLab.StartAsync(engine, isPair: true);
         var backup = Path.Combine(lab.Folder(0), "backup");
@@ -133,10 +133,18 @@ public sealed class RestoreTests
         await File.WriteAllTextAsync(Path.Combine(backup, Marker), "", Token);
         await lab.WriteAsync("after the backup");
 
-        await ConfigureAsync(lab, 1, ["cp", "-aT", backup, "{folder}"]);
-        await lab.Manager.RunAsync("rebuild", lab.Address(1), "--from-backup", "--confirm");
+        // A former primary must fetch what it wrote itself after the backup.
+        if (server == 0)
+        {
+            await lab.Manager.RunAsync("switchover", lab.Address(0), "--to", lab.Address(1));
+            await lab.FindPrimaryAsync();
+            await lab.AssertFollowAsync(0);
+        }
 
-        await AssertRestoredAsync(lab, 1);
+        await ConfigureAsync(lab, server, ["cp", "-aT", backup, "{folder}"]);
+        await lab.Manager.RunAsync("rebuild", lab.Address(server), "--from-backup", "--confirm");
+
+        await AssertRestoredAsync(lab, server);
     }
 
     private static async Task AssertRestoredAsync(RebuildLab lab, params int[] servers)

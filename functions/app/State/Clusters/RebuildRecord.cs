@@ -50,6 +50,9 @@ public sealed record RebuildRecord : StoredRecord
     /// <summary>The position that the server has to reach; null until it replicates.</summary>
     public string? Goal { get; init; }
 
+    /// <summary>The last of a MariaDB server's own transactions that its copy lacks; empty for none.</summary>
+    public string OwnToFetch { get; init; } = "";
+
     /// <summary>Everything that only this server had is known to be exported.</summary>
     public bool IsSaved { get; init; }
 
