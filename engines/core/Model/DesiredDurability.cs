@@ -18,6 +18,9 @@ public sealed record DesiredDurability : StoredRecord
     /// <summary>The primary on which the durability was last in force.</summary>
     public InstanceKey? ConfirmedOn { get; init; }
 
+    /// <summary>The latest PostgreSQL primary that listed every standby; null if an operator has left one out.</summary>
+    public InstanceKey? AllListedOn { get; init; }
+
     /// <summary>
     /// The <see cref="ClusterMember.Restarts"/> of that primary at the time; null since too few replicas could
     /// acknowledge. A weaker setting is an operator's decision only if this still matches.

@@ -90,6 +90,9 @@ public static partial class StepAction
     /// <summary>Give a replica the cluster's replication account, if its source accepts that account.</summary>
     public const string RenewCredentials = "renew-credentials";
 
+    /// <summary>Enables the scheduled events that are known to have run on a primary.</summary>
+    public const string StartEvents = "start-events";
+
     /// <summary>Set the semi-synchronous timeout and whether the wait point is lossless, the two words of the step's value.</summary>
     public const string SemiSyncSafety = "semi-sync-safety";
 }

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Reconciliation;
 using Ham4Db.Core.Sites;
 
 namespace Ham4Db.Core.Planning;
@@ -112,6 +113,7 @@ public static partial class RecoveryPlanner
                 && chosen.Member.Snapshot.SemiSync.FixedStandbyNames is null
                     ? ManagedStandbyNames.For(context.Topology, chosen.Member, context.Acknowledgers).ToString()
                     : null,
+            ListedStandbys = ListedStandbys.FindInherited(context.Topology, chosen.Member),
             // A short timeout of its own is what lets a primary without replicas commit.
             SemiSyncSafety =
                 commits?.Outcome == CommitOutcome.Acknowledged

@@ -47,4 +47,7 @@ public enum DifferenceKind
 
     /// <summary>A replica at a standby site has lost its source, and becomes the leader.</summary>
     LostLeader,
+
+    /// <summary>The primary accepts writes, and a fence or its time as a replica has left its scheduled events disabled.</summary>
+    PausedEvents,
 }

@@ -96,6 +96,13 @@ public static class Differences
             differences.Add(new(primary.Key, DifferenceKind.BlockedCopy, description));
         }
 
+        if (HasPausedEvents(primary))
+        {
+            differences.Add(
+                new(primary.Key, DifferenceKind.PausedEvents, $"Scheduled events on {primary.Key} are still disabled.")
+            );
+        }
+
         return
         [
             .. differences.Select(difference =>
@@ -108,6 +115,15 @@ public static class Differences
             ),
         ];
     }
+
+    // Enabling an event is a commit, so it waits until a replica acknowledges.
+    private static bool HasPausedEvents(ClusterMember primary) =>
+        primary
+            is {
+                HoldsProtectedTerm: true,
+                Snapshot: { IsReadOnly: false, SemiSync.ConnectedReplicas: > 0, ScheduledEvents: { } events }
+            }
+        && events.Any(known => known.IsPaused);
 
     // The clone plugin and mariadb-backup both wait for the commits that have begun.
     private static bool BlocksItsCopy(ClusterTopology topology, ClusterMember primary) =>

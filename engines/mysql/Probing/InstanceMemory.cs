@@ -19,6 +19,9 @@ internal sealed class InstanceMemory
     /// <summary>Rises when this process changes whether the server's commits wait. A probe that did not know would queue behind them.</summary>
     public int FactsVersion { get; set; }
 
+    /// <summary>A fence or a promotion has tried to switch its events. A mere copy of a cluster has the same events.</summary>
+    public bool HasSwitchedEvents { get; set; }
+
     /// <summary>The server has still to forget its source.</summary>
     public bool MustForgetSource { get; set; }
 

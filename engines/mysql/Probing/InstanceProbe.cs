@@ -80,7 +80,7 @@ internal sealed class InstanceProbe(MySqlEngineOptions options, TimeProvider tim
         {
             connection.Facts = Complete(connection.Facts!, answers) with
             {
-                Events = Events.Describe(events),
+                Events = Events.Describe(events, memory.HasSwitchedEvents),
                 ChannelOptions = ChannelOptionReader.Read(
                     own?.Channel ?? channels.FirstOrDefault()?.Channel ?? "",
                     answers

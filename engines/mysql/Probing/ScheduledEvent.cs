@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Ham4Db.Core.Model;
 
 namespace Ham4Db.Engines.MySql.Probing;
 
@@ -39,10 +39,7 @@ internal sealed record ScheduledEvent(
             : Quote(Definer);
 
     /// <summary>Whether it has not been altered since the given version, which this server need not have received.</summary>
-    public bool IsNoNewerThan(string version) =>
-        decimal.TryParse(Altered, CultureInfo.InvariantCulture, out var own)
-        && decimal.TryParse(version, CultureInfo.InvariantCulture, out var other)
-        && own <= other;
+    public bool IsNoNewerThan(string version) => KnownEvent.IsNoNewer(Altered, version);
 
     private static string Quote(string name) => $"`{name.Replace("`", "``", StringComparison.Ordinal)}`";
 }

@@ -36,7 +36,8 @@ internal sealed class ScheduledEvents
     {
         foreach (var next in Read(events))
         {
-            if (!next.IsFromSource)
+            // A former primary that returns has an older version, which would hide the one that the replicas have.
+            if (!next.IsFromSource && WasOn(next) != next.IsOn)
             {
                 _known[(next.Schema, next.Name, next.Created)] = (next.Altered, next.Altered, next.IsOn);
             }
@@ -44,9 +45,9 @@ internal sealed class ScheduledEvents
     }
 
     /// <summary>Takes it that we have switched events off on one server, as on a replica, which counts as a change there.</summary>
-    public void Follow(ResultTable events)
+    public void Follow(IEnumerable<ScheduledEvent> paused)
     {
-        foreach (var next in Read(events))
+        foreach (var next in paused)
         {
             if (next.IsFromSource && _known.TryGetValue((next.Schema, next.Name, next.Created), out var known))
             {
@@ -63,8 +64,8 @@ internal sealed class ScheduledEvents
             : null;
 
     /// <summary>The states of a primary's events, for other processes; null if it has none.</summary>
-    public IReadOnlyList<KnownEvent>? Describe(ResultTable? events) =>
-        events is { Count: > 0 } ? [.. Read(events).Take(MaxStored).Select(Describe)] : null;
+    public IReadOnlyList<KnownEvent>? Describe(ResultTable? events, bool wereSwitched) =>
+        events is { Count: > 0 } ? [.. Read(events).Take(MaxStored).Select(one => Describe(one, wereSwitched))] : null;
 
     /// <summary>Reads the answer to <see cref="List"/>.</summary>
     public static IEnumerable<ScheduledEvent> Read(ResultTable events) =>
@@ -84,10 +85,11 @@ internal sealed class ScheduledEvents
             });
 
     // A fence alters an event on one server only, so the replicas still have the version that was learned.
-    private KnownEvent Describe(ScheduledEvent one) =>
-        one.IsFromSource
+    private KnownEvent Describe(ScheduledEvent one, bool wereSwitched) =>
+        wereSwitched
+        && one.IsFromSource
         && _known.TryGetValue((one.Schema, one.Name, one.Created), out var known)
         && WasOn(one) is not null
-            ? new(one.Id, known.Altered, known.IsOn)
+            ? new(one.Id, known.Altered, known.IsOn) { IsPaused = known.IsOn }
             : new(one.Id, one.Altered, one.IsFromSource ? null : one.IsOn);
 }

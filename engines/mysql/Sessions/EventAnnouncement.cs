@@ -10,7 +10,12 @@ namespace Ham4Db.Engines.MySql.Sessions;
 /// Writes to a new primary's binary log that its events were enabled, once a replica can acknowledge that. That disables
 /// them on the former primary, and gives it the same version of each.
 /// </summary>
-internal sealed class EventAnnouncement(ConnectionOpener opener, MySqlEngineOptions options, ScheduledEvents known)
+internal sealed class EventAnnouncement(
+    ConnectionOpener opener,
+    MySqlEngineOptions options,
+    ScheduledEvents known,
+    InstanceMemory memory
+)
 {
     private const string Readiness = """
         SELECT @@global.read_only;
@@ -61,6 +66,9 @@ internal sealed class EventAnnouncement(ConnectionOpener opener, MySqlEngineOpti
         }
 
         known.Learn(await ListAsync(connection, cancellationToken));
+
+        // The next probe stores the new versions for the other managers.
+        memory.FactsVersion++;
     }
 
     private async Task AwaitAcknowledgerAsync(ServerConnection connection, CancellationToken cancellationToken)

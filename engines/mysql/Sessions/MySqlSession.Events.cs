@@ -27,6 +27,7 @@ internal sealed partial class MySqlSession
         {
             return;
         }
+        memory.HasSwitchedEvents = true;
         var listed = (await RunAsync("listing scheduled events", ScheduledEvents.List, cancellationToken)).Tables[0];
         List<ScheduledEvent> events = [.. ScheduledEvents.Read(listed)];
         if (enabled)
@@ -65,6 +66,8 @@ internal sealed partial class MySqlSession
             problems.AddRange(await EnableAsync(due, cancellationToken));
         }
 
+        memory.FactsVersion++;
+
         Tell("These events are disabled", problems);
     }
 
@@ -89,7 +92,7 @@ internal sealed partial class MySqlSession
             cancellationToken
         );
         var problems = unlogging.Error is null ? await AlterUnloggedAsync(events, "ENABLE", cancellationToken) : [];
-        _ = new EventAnnouncement(opener, options, probe.Events).RunAsync(Key, events);
+        _ = new EventAnnouncement(opener, options, probe.Events, memory).RunAsync(Key, events);
         return problems;
     }
 
@@ -112,10 +115,11 @@ internal sealed partial class MySqlSession
         {
             return;
         }
-        var problems = await AlterUnloggedAsync(events.Where(e => e.IsOn), PauseEvent, cancellationToken);
-        probe.Events.Follow(
-            (await RunAsync("listing scheduled events", ScheduledEvents.List, cancellationToken)).Tables[0]
-        );
+        var running = events.Where(e => e.IsOn).ToList();
+        var problems = await AlterUnloggedAsync(running, PauseEvent, cancellationToken);
+        var after = (await RunAsync("listing scheduled events", ScheduledEvents.List, cancellationToken)).Tables[0];
+        probe.Events.Follow(ScheduledEvents.Read(after).IntersectBy(running.Select(e => e.Id), e => e.Id));
+        memory.FactsVersion++;
         Tell("These events are still enabled", problems);
     }
 

@@ -13,6 +13,7 @@ public static class OperationRegistration
             .AddSingleton<StepExecutor>()
             .AddSingleton<IOperationStep, StopStep>()
             .AddSingleton<IOperationStep, StartStep>()
+            .AddSingleton<IOperationStep, StartEventsStep>()
             .AddSingleton<IOperationStep, RepointInPlaceStep>()
             .AddSingleton<IOperationStep, RepointByGtidStep>()
             .AddSingleton<IOperationStep, RepointByPseudoGtidStep>()

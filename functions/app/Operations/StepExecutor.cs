@@ -18,7 +18,6 @@ public sealed class StepExecutor(
     TimeProvider time,
     RecoveryTimeline timeline,
     ControlInstance control,
-    WriteFence fence,
     IEnumerable<IOperationStep> actions
 )
 {
@@ -52,7 +51,7 @@ public sealed class StepExecutor(
                     ticket,
                     stop =>
                         step.Action == StepAction.Writable
-                            ? GrantAsync(ticket, target, stop)
+                            ? GrantAsync(target, stop)
                             : RunActionAsync(
                                 new StepRun(ticket, step, session, engines) { ReconnectAsync = ReconnectAsync },
                                 stop
@@ -70,16 +69,12 @@ public sealed class StepExecutor(
     }
 
     // Outside a protected cluster, the operator may have no replica left and wants commits that do not wait.
-    private async Task GrantAsync(EpochTicket ticket, EpochSession target, CancellationToken cancellationToken)
+    private static async Task GrantAsync(EpochSession target, CancellationToken cancellationToken)
     {
         var state = await target.EnsureInChargeAsync(cancellationToken);
         var isProtected = state.Term is { IsProtected: true } term && term.Key == target.Key;
         var commits = isProtected ? await target.ReadReopeningAsync(cancellationToken) : CommitSettings.Unchanged;
         await WriteAccess.GrantAsync(target, new WriteGrant(commits, EnsureLocksAsync: null), cancellationToken);
-        if (isProtected)
-        {
-            await fence.ResumeEventsAsync(ticket, target, cancellationToken);
-        }
     }
 
     private async Task RunActionAsync(StepRun run, CancellationToken cancellationToken)

@@ -273,7 +273,7 @@ public sealed class Reconciler(
         var isShortfall = difference.Kind == DifferenceKind.Shortfall;
         var delay = difference.Kind switch
         {
-            DifferenceKind.Shortfall or DifferenceKind.LostLeader => Policies
+            DifferenceKind.Shortfall or DifferenceKind.LostLeader or DifferenceKind.PausedEvents => Policies
                 .ForGate(options, topology, isWithoutStore: false)
                 .Tolerance,
             DifferenceKind.StaleConnection or DifferenceKind.BlockedCopy => SecondLook,

@@ -10,6 +10,8 @@ internal sealed class MariaDbSiteLab : SiteLab
 
     public override IReadOnlyList<IDatabaseServer> Servers => _topology!.Servers;
 
+    public string ManagerUser => _topology!.ManagerUser;
+
     protected override WriterOptions Writing { get; } = new();
 
     public override async Task<int> CountExportedRowsAsync(int server, int successor)

@@ -38,14 +38,14 @@ internal abstract class SiteLab : IAsyncDisposable
 
     protected abstract WriterOptions Writing { get; }
 
-    public static async Task<SiteLab> StartAsync(string engine, int far)
+    public static async Task<SiteLab> StartAsync(string engine, int far, bool isPlaced = true)
     {
         var problem = await TwoSiteNetwork.WhyUnavailableAsync(Token);
         Assert.SkipWhen(problem is not null, problem ?? "");
         SiteLab lab = engine == "postgresql" ? new PostgreSqlSiteLab() : new MariaDbSiteLab();
         try
         {
-            await lab.SetUpAsync(far);
+            await lab.SetUpAsync(far, isPlaced);
             return lab;
         }
         catch
@@ -151,7 +151,7 @@ internal abstract class SiteLab : IAsyncDisposable
 
     protected abstract Task StopAsync();
 
-    private async Task SetUpAsync(int far)
+    private async Task SetUpAsync(int far, bool isPlaced)
     {
         _sites = await TwoSiteNetwork.CreateAsync(Near, far, TimeSpan.FromMilliseconds(30), Token);
         var settings = await StartServersAsync(new([-1, .. Enumerable.Repeat(0, Near + far - 1)]), _sites.Hosts);
@@ -160,6 +160,18 @@ internal abstract class SiteLab : IAsyncDisposable
         await Manager.StartAsync();
         await Task.WhenAll(Enumerable.Range(0, Servers.Count).Select(StartAgentAsync));
         await Cluster.CheckUntilAsync();
+        if (isPlaced)
+        {
+            await PlaceAsync();
+        }
+
+        await AwaitHealthAsync();
+        _writer = new(FindPrimaryAsync, Writing);
+        await AwaitWritesAsync();
+    }
+
+    private async Task PlaceAsync()
+    {
         await Manager.RunAsync("place", Address(0), Address(1), "--zone", "a");
         for (var server = 2; server < Servers.Count; server++)
         {
@@ -169,9 +181,6 @@ internal abstract class SiteLab : IAsyncDisposable
 
         await Manager.RunAsync("desired", Name, "--across-zones", "on");
         await AwaitAcknowledgersAsync(0, 2, 3);
-        await AwaitHealthAsync();
-        _writer = new(FindPrimaryAsync, Writing);
-        await AwaitWritesAsync();
     }
 
     private async ValueTask<(string Host, int Port)> FindPrimaryAsync(CancellationToken cancellationToken)

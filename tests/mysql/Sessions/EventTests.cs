@@ -218,6 +218,40 @@ public sealed class EventTests
         Assert.Equal(isFence, (await EventsAsync(lab.Primary)).Contains("on_: ENABLED, boss@%"));
     }
 
+    [Fact]
+    public async Task An_undo_does_not_enable_an_event_that_an_operator_paused_before_the_fence()
+    {
+        await using var lab = await StartAsync(Flavor.MariaDb, "EVENT, SET USER");
+        var schema = lab.Topology.DemoSchema;
+        await lab.Primary.ExecuteAsync($"CREATE EVENT {schema}.other ON SCHEDULE EVERY 1 HOUR DO DO 1", Token);
+        await lab.ProbeAsync(lab.Primary);
+
+        // Versions have a resolution of one second.
+        await Task.Delay(Lab.Second, Token);
+        await lab.Primary.ExecuteAsync($"ALTER EVENT {schema}.other DISABLE ON SLAVE", Token);
+        await using var session = await lab.SessionAsync(lab.Primary);
+        await session.SetEventsAsync(enabled: false, Token);
+
+        await Assert.ThrowsAsync<InstanceOperationException>(() => session.SetEventsAsync(enabled: true, Token));
+
+        Assert.Equal(
+            ["on_: ENABLED, boss@%", "other: SLAVESIDE_DISABLED, root@localhost"],
+            (await EventsAsync(lab.Primary)).Skip(1)
+        );
+    }
+
+    [Fact]
+    public async Task The_events_of_a_copy_that_an_operator_has_split_off_are_not_paused()
+    {
+        await using var lab = await StartAsync(Flavor.MariaDb, "EVENT, SET USER");
+        await lab.ProbeAsync(lab.Primary);
+
+        await lab.Replica.ExecuteAsync("STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = OFF", Token);
+
+        var events = (await lab.ProbeAsync(lab.Replica)).ScheduledEvents!;
+        Assert.Equal([false, false], events.Select(known => known.IsPaused));
+    }
+
     private static async Task<Lab> StartAsync(Flavor flavor, string rights, bool semiSync = false)
     {
         var lab = await Lab.StartAsync(flavor, semiSync: semiSync, settings: ["event-scheduler=ON"]);

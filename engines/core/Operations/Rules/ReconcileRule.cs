@@ -47,6 +47,9 @@ internal static class ReconcileRule
             case DifferenceKind.BlockedCopy:
                 draft.Then(context, StepAction.ReadOnly, $"Make {key} read-only until a replica follows it again.");
                 break;
+            case DifferenceKind.PausedEvents:
+                draft.Then(context, StepAction.StartEvents, $"Let scheduled events run on {key}.");
+                break;
             case DifferenceKind.WaitsForReplicas:
                 SemiSyncRules.AddSource(context, draft, StepAction.Off);
                 break;

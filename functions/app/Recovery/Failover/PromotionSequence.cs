@@ -46,6 +46,7 @@ public static class PromotionSequence
                     .Select(s => s.Target),
                 plan.OldPrimary,
             ]);
+            session.RequireListed(plan.ListedStandbys);
             if (plan.Kind == RecoveryKind.PlannedTakeover)
             {
                 session.ExpectSwitchover();

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.History;
 using Ham4Db.Functions.Sessions;
@@ -138,7 +139,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
         {
             await timeline.RecordAsync(
                 ticket,
-                "start-events",
+                StepAction.StartEvents,
                 primary.Key,
                 $"Let scheduled events run on {primary.Key}.",
                 $"The events do not run: {problem}."
@@ -196,7 +197,11 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
         }
     }
 
-    private async Task<IReadOnlyList<KnownEvent>> ReadEventsAsync(string clusterId, CancellationToken cancellationToken)
+    /// <summary>The stored states of the scheduled events, newest first.</summary>
+    internal async Task<IReadOnlyList<KnownEvent>> ReadEventsAsync(
+        string clusterId,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

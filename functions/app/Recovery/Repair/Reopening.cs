@@ -53,7 +53,10 @@ public sealed class Reopening(
         );
 
         // The fence of an aborted recovery has disabled the events, and a restart does not undo that.
-        await fence.ResumeEventsAsync(input.Ticket, primary, cancellationToken);
+        if (topology.Members[step.Target].Snapshot.ScheduledEvents?.Any(known => known.IsPaused) == true)
+        {
+            await fence.ResumeEventsAsync(input.Ticket, primary, cancellationToken);
+        }
 
         // A host that loses power closes no connection, and the reconciler repairs that only after this recovery.
         var stale = Differences

@@ -720,6 +720,8 @@ export interface components {
         DemotedInstance: {
             /** @description Its address. */
             key: components["schemas"]["InstanceKey"];
+            /** @description An operator has removed it, so its agent counts toward no majority. It is still fenced if it returns. */
+            isForgotten?: boolean;
             /** @description Its server id, by which MySQL's and MariaDB's servers are still told when their address has changed; may be empty. */
             serverId?: string;
             /** @description The recovery that demoted it. */
@@ -795,6 +797,8 @@ export interface components {
             standbyNames?: string;
             /** @description The primary on which the durability was last in force. */
             confirmedOn?: components["schemas"]["InstanceKey"] | null;
+            /** @description The latest PostgreSQL primary that listed every standby; null if an operator has left one out. */
+            allListedOn?: components["schemas"]["InstanceKey"] | null;
             /** @description The Restarts of that primary at the time; null since too few replicas could acknowledge. A weaker setting is an operator's decision only if this still matches. */
             confirmedAtRestart?: null | number;
             /** @description An operator has set Acknowledgers, and the primary does not have that setting yet. */
@@ -929,7 +933,7 @@ export interface components {
          * @description How a member differs from the desired state.
          * @enum {string}
          */
-        DifferenceKind: "durability" | "shortfall" | "writable" | "notAcknowledging" | "waitsForReplicas" | "gaveUp" | "staleConnection" | "credentials" | "formerSource" | "leftBehind" | "formerPrimary" | "blockedCopy" | "wrongAcknowledgers" | "wrongSource" | "lostLeader";
+        DifferenceKind: "durability" | "shortfall" | "writable" | "notAcknowledging" | "waitsForReplicas" | "gaveUp" | "staleConnection" | "credentials" | "formerSource" | "leftBehind" | "formerPrimary" | "blockedCopy" | "wrongAcknowledgers" | "wrongSource" | "lostLeader" | "pausedEvents";
         /** @description An instance that is to be known. */
         DiscoverBody: {
             /** @description Its address, as host:port. */
@@ -1775,6 +1779,8 @@ export interface components {
             altered: string;
             /** @description Null if the server shows it as disabled for replicas. */
             isEnabled: null | boolean;
+            /** @description It should be enabled, and the server still has it disabled as on a replica. */
+            isPaused?: boolean;
         };
         /** @description An agent's request for its server's write lease. */
         LeaseBody: {
@@ -2380,6 +2386,8 @@ export interface components {
         RebuildRecord: {
             /** @description Unique ID. */
             uid: string;
+            /** @description The last of a MariaDB server's own transactions that its copy lacks; empty for none. */
+            ownToFetch?: string;
             /** @description What was requested, with the donor that was chosen. */
             request: components["schemas"]["RebuildRequest"];
             /** @description The primary when it was planned. */
@@ -2495,6 +2503,8 @@ export interface components {
             semiSyncWaitCount?: null | number;
             /** @description The timeout and wait point that the primary gets before it accepts writes; null leaves its own. */
             semiSyncSafety?: components["schemas"]["SemiSyncSafety"] | null;
+            /** @description The standbys that are added to the new primary's own synchronous_standby_names if it lacks them. */
+            listedStandbys?: string[];
             /** @description The synchronous_standby_names that the placement requires on the new primary; null if it has no say. */
             standbyNames?: null | string;
             /** @description The site to which the primary moves; null if it stays at its own. */
