@@ -25,7 +25,7 @@ public sealed class TestCopyTests
         await lab.Manager.RunAsync("forget", lab.Address(2));
         lab.Servers[0].Kill();
 
-        await lab.Manager.RunAsync("discover", lab.Address(2));
+        Assert.NotNull(await lab.Manager.TryGetAsync($"api/postgresql/discover/{lab.Address(2).Replace(':', '/')}"));
 
         await lab.WaitAsync("a cluster of its own", async () =>
             (await lab.Manager.TryGetAsync($"api/v2/clusters/{lab.Address(2)}"))
