@@ -9,6 +9,9 @@ namespace Ham4Db.Core.Protection;
 /// <param name="Servers">The servers that it concerns; empty if it concerns the cluster or the manager.</param>
 public sealed record ProtectionLack(string Code, string Description, string Remedy, IReadOnlyList<InstanceKey> Servers)
 {
+    /// <summary>Whether it says that a failover would promote no replica.</summary>
+    public bool BlocksFailover() => Code == LackCode.FailoverBlocked;
+
     /// <summary>Whether a well configured cluster of two servers may have it.</summary>
     public bool IsUsualForPair() =>
         Code

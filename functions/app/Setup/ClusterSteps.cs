@@ -204,8 +204,14 @@ internal sealed class ClusterSteps(
             [
                 .. protection
                     .Lacks.Where(lack => attempt.Cluster.Hosts.Count > 2 || !lack.IsUsualForPair())
-                    .Where(lack => lack.Servers.Count == 0 || !lack.Servers.All(IsBeingReplaced)),
+                    .Where(lack => !IsFromFailedHost(lack)),
             ];
+
+        // A member that is down may have acknowledged commits, so it also blocks a failover.
+        bool IsFromFailedHost(ProtectionLack lack) =>
+            lack.BlocksFailover()
+                ? topology.Members.Keys.Any(IsBeingReplaced)
+                : lack.Servers.Count > 0 && lack.Servers.All(IsBeingReplaced);
 
         // The replacement of a failed host is added before that host is removed.
         bool IsBeingReplaced(InstanceKey key) =>
