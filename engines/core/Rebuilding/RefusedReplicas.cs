@@ -27,7 +27,8 @@ public static class RefusedReplicas
         return topology
             .DescendantsOf(primary.Key)
             .Where(replica => replica is { IsLastCheckValid: true, IsDemoted: false } && MayBeRefused(replica))
-            .Where(replica => topology.SourceOf(replica.Key) is { IsLastCheckValid: true, IsDemoted: false });
+            .Where(replica => topology.SourceOf(replica.Key) is { IsLastCheckValid: true, IsDemoted: false })
+            .Concat(topology.Members.Values.Where(member => IsStranded(topology, member, primary)));
     }
 
     /// <summary>Whether a suspect is refused. A PostgreSQL standby does not report why it cannot connect.</summary>
@@ -53,6 +54,27 @@ public static class RefusedReplicas
                 topology.SourceOf(former.Key)?.Key == primary.Key
                 && MemberDifferences.IsRefused(former.Snapshot.Replication!)
             )
+        );
+
+    // It has missed a change of the primary, its old source is gone, and no repair moves it to a source that would refuse it.
+    private static bool IsStranded(ClusterTopology topology, ClusterMember replica, ClusterMember primary) =>
+        replica
+            is {
+                IsLastCheckValid: true,
+                IsDemoted: false,
+                Snapshot.Replication:
+                {
+                    DelaySeconds: 0,
+                    IsDetached: false,
+                    Receiver: ReplicationThreadState.Other,
+                    Applier: ReplicationThreadState.Running
+                }
+            }
+        && topology.Desired.Find(replica.Key) is { FormerSource: not null }
+        && topology.SourceOf(replica.Key) is not { IsLastCheckValid: true }
+        && (
+            ReplicationCompatibility.NeedsPurged(replica.Snapshot, primary.Snapshot)
+            || LacksPurged(replica.Snapshot, primary.Snapshot)
         );
 
     // MySQL refuses such a server, but a restored one keeps no channel that would show the error.

@@ -226,6 +226,13 @@ public sealed class MembershipReconciler(
             {
                 continue;
             }
+
+            // Only an operator shrinks a protected cluster, because that can end its protection.
+            if (state.Term is { IsProtected: true } && !member.IsUnseen && !discovery.IsIgnored(member.Key))
+            {
+                continue;
+            }
+
             await store.Directory.RemoveAsync(known[member.Key], cancellationToken);
             members.Remove(member);
             var why =

@@ -81,7 +81,7 @@ public sealed partial class AutoRebuild(
         foreach (var member in FindDue(state, topology, options, time.GetUtcNow()))
         {
             if (
-                !member.IsDemoted
+                member is { IsDemoted: false, Snapshot.Replication.UsesWal: true }
                 && !MayHaveStaleWal(state, topology, member)
                 && !await IsRefusedAsync(topology, member, context.CancellationToken)
             )

@@ -338,6 +338,26 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
+    public async Task A_protected_cluster_keeps_a_member_that_is_unseen_for_long()
+    {
+        await using var host = await ApiHost.StartAsync(o => o with { UnseenInstanceForgetHours = 1 });
+        var keys = await host.AddClusterAsync("db");
+        var clusterId = (await host.Store.GetClusterIdAsync(keys[0]))!;
+        await host.KillAsync(keys[1]);
+        var state = new ClusterState { Term = new(keys[0], At: default) { IsProtected = true } };
+        Assert.True(await host.Store.States.TrySaveAsync(clusterId, state, null, ApiHost.Cancellation));
+        var down = (await host.Store.Members.ListAsync(clusterId, ApiHost.Cancellation)).Single(m =>
+            !m.IsLastCheckValid
+        );
+        down = down with { Snapshot = down.Snapshot with { SeenAt = DateTimeOffset.UtcNow.AddHours(-2) } };
+        await host.Store.Members.SaveAsync(clusterId, [down], ApiHost.Cancellation);
+
+        await host.TendAsync();
+
+        Assert.Equal(3, (await host.KnownAsync()).Length);
+    }
+
+    [Fact]
     public async Task An_instance_unseen_for_long_is_forgotten_and_a_demoted_primary_is_not()
     {
         await using var host = await ApiHost.StartAsync(o => o with { UnseenInstanceForgetHours = 1 });

@@ -4,7 +4,7 @@ using Ham4Db.Topologies.PostgreSql;
 
 namespace Ham4Db.Managers.Tests.Protection;
 
-/// <summary>G7: what an earlier term or an interrupted recovery has left on the primary is repaired.</summary>
+/// <summary>G7: what an earlier term or an interrupted recovery has left behind is repaired.</summary>
 public sealed class LeftoverTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -36,6 +36,40 @@ public sealed class LeftoverTests
         await lab.Cluster.CheckUntilAsync();
         var recovery = (await lab.Manager.TryGetAsync("api/v2/recoveries"))!.Value[0];
         Assert.Equal("succeeded", recovery.GetProperty("result").GetString());
+    }
+
+    [LongFact]
+    public async Task A_replica_that_missed_a_switchover_and_needs_purged_logs_is_rebuilt()
+    {
+        await using var lab = await SiteLab.StartAsync("mariadb", far: 0, isPlaced: false);
+        var successor = (DatabaseServer)lab.Servers[1];
+        await lab.Manager.RunAsync("downtime", "begin", lab.Address(3), "--reason", "repair");
+        lab.Kill(3);
+        await lab.AwaitWritesAsync();
+        var degraded = await Assert.ThrowsAsync<TopologyException>(() =>
+            lab.Manager.RunAsync("switchover", lab.Name, "--to", lab.Address(1))
+        );
+        Assert.Contains("was left behind", degraded.Message, StringComparison.Ordinal);
+        await lab.Manager.RunAsync("downtime", "end", lab.Address(3));
+        lab.Kill(0);
+        await lab.AwaitWritesAsync();
+        await successor.ExecuteAsync("FLUSH BINARY LOGS", Token);
+        await lab.Cluster.WaitAsync("the purge", async () =>
+        {
+            await successor.ExecuteAsync("PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY", Token);
+            return await successor.QueryRowsAsync("SHOW BINARY LOGS", Token) is [_];
+        });
+
+        // A running manager reads the oldest log only once a minute.
+        lab.Manager.Kill();
+        await lab.Manager.StartAsync();
+
+        await lab.PowerOnAsync(3);
+
+        await lab.Cluster.WaitAsync("the rebuild", async () =>
+            (await lab.GetAsync("rebuilds")).ToString().Contains("\"ended\"", StringComparison.Ordinal)
+        );
+        Assert.Equal(1, await lab.ReadSourceAsync(3));
     }
 
     [LongFact]
