@@ -121,7 +121,13 @@ public sealed class DeliveryTests
         );
         await using var host = await StartAsync(Hooks.Endpoint(receiver) with { MaxAttempts = 2 });
         var uid = await FailOverAsync(host);
-        await UntilAsync(async () => (await host.GetAsync("/api/v2/webhook-deliveries")).Raw.GetArrayLength() == 1);
+
+        // The counter is the last thing that the dispatcher changes.
+        const string GivenUp = "ham4db_webhooks_given_up_total{endpoint=\"ops\"} 1";
+        await UntilAsync(async () =>
+            (await host.GetAsync("/metrics")).Text.Contains(GivenUp, StringComparison.Ordinal)
+        );
+        Assert.Equal(1, (await host.GetAsync("/api/v2/webhook-deliveries")).Raw.GetArrayLength());
         var dead = (await host.GetAsync("/api/v2/webhook-deliveries?status=dead")).Raw[0];
         Assert.Equal(
             ("ops", $"{uid}-post-primary-failover", 2, "it returned 503"),
@@ -139,7 +145,6 @@ public sealed class DeliveryTests
         Assert.Equal(1, (await host.GetAsync("/api/v2/webhooks")).Raw[0].GetProperty("dead").GetInt32());
         var metrics = (await host.GetAsync("/metrics")).Text;
         Assert.Contains("ham4db_webhooks{endpoint=\"ops\",status=\"dead\"} 1", metrics, StringComparison.Ordinal);
-        Assert.Contains("ham4db_webhooks_given_up_total{endpoint=\"ops\"} 1", metrics, StringComparison.Ordinal);
 
         isBroken = false;
         var id = Text(dead, "id");

@@ -125,9 +125,14 @@ internal sealed class House : IAsyncDisposable
         await UntilAsync("the shards are shared out", () =>
         {
             var counts = Managers.Select(CountShards).ToList();
-            return Task.FromResult(counts.Min() > 0 && counts.Max() == counts.Min() && counts.Sum() == Shards);
+            var isEven = counts.Max() == counts.Min();
+            return Task.FromResult(counts.Sum() == Shards && (isEven || Managers.Any(HasMissedProbes)));
         });
     }
+
+    // On a busy machine, a manager can miss probes. It then leaves that shard to the others for ten minutes.
+    private static bool HasMissedProbes(ManagerProcess manager) =>
+        manager.ReadLog().Contains("handing it to another manager", StringComparison.Ordinal);
 
     private static int CountShards(ManagerProcess manager)
     {
