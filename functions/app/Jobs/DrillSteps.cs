@@ -240,13 +240,29 @@ internal sealed class DrillSteps(
 
     private async Task<Job> FinishAsync(Job job, DrillReport drill, Caller caller, CancellationToken cancellationToken)
     {
-        var primary = job.SwitchesBack
-            ? await switchovers.RunAsync(job, drill.Primary, caller, cancellationToken)
-            : (await store.States.GetAsync(job.ClusterId, cancellationToken)).Term?.Key ?? drill.Successor;
+        var whyStay = job.SwitchesBack ? await FindReasonToStayAsync(job, drill, cancellationToken) : null;
+        var primary =
+            job.SwitchesBack && whyStay is null
+                ? await switchovers.RunAsync(job, drill.Primary, caller, cancellationToken)
+                : (await store.States.GetAsync(job.ClusterId, cancellationToken)).Term?.Key ?? drill.Successor;
         var report =
             $"{drill.Primary} was {(job.Fault == DrillFault.Isolate ? "isolated" : "killed")}, and {drill.Successor} replaced it. "
             + $"Writes stopped for {Seconds(drill.OutageMilliseconds)}. No acknowledged commit was lost. "
             + $"The cluster was healthy again after {Seconds(drill.RepairMilliseconds)}. The primary is {primary}.";
-        return job.End(JobState.Succeeded, report, time.GetUtcNow());
+        var remark = whyStay is null ? "" : $" The drill did not switch back, because {whyStay}.";
+        return job.End(JobState.Succeeded, report + remark, time.GetUtcNow());
     }
+
+    private async Task<string?> FindReasonToStayAsync(
+        Job job,
+        DrillReport drill,
+        CancellationToken cancellationToken
+    ) =>
+        await switchovers.FindPrimaryBeforeAsync(job, cancellationToken) switch
+        {
+            null => null,
+            var primary when primary != drill.Successor => "the primary has changed again",
+            _ when time.GetUtcNow() - drill.StruckAt > LongestRepair => "it began more than an hour ago",
+            _ => null,
+        };
 }

@@ -51,7 +51,7 @@ internal sealed class JobDriver(
         }
 
         var caller = new Caller(job.Actor, client);
-        var next = job.State == JobState.Scheduled ? Begin(job) : await RunStepAsync(job, caller, cancellationToken);
+        var next = await RunStepAsync(job, caller, cancellationToken);
         var saved = await store.Jobs.ChangeAsync(
             job.Uid,
             now => now?.Runner == job.Runner && now.State == job.State ? next : null,
@@ -72,16 +72,31 @@ internal sealed class JobDriver(
         return job.State == JobState.Scheduled ? TimeSpan.Zero : Poll;
     }
 
-    private Job Begin(Job job) =>
-        time.GetUtcNow() - job.At > LatestStart
-            ? job.End(JobState.Failed, "No manager could begin it in time, so nothing was changed.", time.GetUtcNow())
-            : job with
-            {
-                State = JobState.Running,
-            };
+    private async Task<bool> HasActedAsync(Job job, CancellationToken cancellationToken) =>
+        job.Kind switch
+        {
+            JobKind.Drill => job.Drill is not null,
+            JobKind.Switchover => await switchovers.HasBegunAsync(job, cancellationToken),
+            _ => job.Message.Length > 0
+                || (await store.Restarts.FindAsync(job.ClusterId, cancellationToken))?.Uid == job.Uid,
+        };
 
     private async Task<Job> RunStepAsync(Job job, Caller caller, CancellationToken cancellationToken)
     {
+        if (time.GetUtcNow() - job.At > LatestStart && !await HasActedAsync(job, cancellationToken))
+        {
+            return job.End(
+                JobState.Failed,
+                "No manager could begin it in time, so nothing was changed.",
+                time.GetUtcNow()
+            );
+        }
+
+        if (job.State == JobState.Scheduled)
+        {
+            return job with { State = JobState.Running };
+        }
+
         try
         {
             return job.Kind switch
@@ -100,6 +115,20 @@ internal sealed class JobDriver(
 
     private async Task<Job> SwitchOverAsync(Job job, Caller caller, CancellationToken cancellationToken)
     {
+        if (await switchovers.FindPrimaryBeforeAsync(job, cancellationToken) is { } primary)
+        {
+            if (primary == job.To)
+            {
+                return job.End(JobState.Succeeded, $"{primary} is already the primary.", time.GetUtcNow());
+            }
+
+            // The best replica could now be the very server that the operator wanted to free.
+            if (job is { To: null, From: { } from } && from != primary)
+            {
+                throw OperationException.Refused($"{from} is no longer the primary, so nothing was changed.");
+            }
+        }
+
         var successor = await switchovers.RunAsync(job, job.To, caller, cancellationToken);
         return job.End(JobState.Succeeded, $"{successor} is the new primary.", time.GetUtcNow());
     }

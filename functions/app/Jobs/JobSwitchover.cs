@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.ReadModel;
 using Ham4Db.Functions.Services;
 using Ham4Db.Functions.State.Operations;
@@ -8,11 +9,21 @@ namespace Ham4Db.Functions.Jobs;
 /// <summary>Runs the one switchover of a job. It has the job's ID, so a repeated step starts no second one.</summary>
 internal sealed class JobSwitchover(
     FleetLookup lookup,
+    TopologyReader reader,
     Recoveries recoveries,
     OperationRunner operations,
     FleetStore store
 )
 {
+    public async Task<bool> HasBegunAsync(Job job, CancellationToken cancellationToken) =>
+        await store.Accepted.FindAsync(job.Uid, cancellationToken) is not null;
+
+    /// <summary>The primary that the switchover would demote; null once it has begun, or if there is none.</summary>
+    public async Task<InstanceKey?> FindPrimaryBeforeAsync(Job job, CancellationToken cancellationToken) =>
+        await HasBegunAsync(job, cancellationToken)
+            ? null
+            : (await reader.ReadAsync(job.ClusterId, cancellationToken)).Primary?.Key;
+
     /// <returns>The new primary.</returns>
     public async Task<InstanceKey> RunAsync(
         Job job,

@@ -20,6 +20,9 @@ public sealed record Job : StoredRecord
     /// <summary>Who requested it.</summary>
     public required string Actor { get; init; }
 
+    /// <summary>The primary at the time of the request; null if that is unknown.</summary>
+    public InstanceKey? From { get; init; }
+
     /// <summary>The new primary of a switchover; null for the best replica.</summary>
     public InstanceKey? To { get; init; }
 

@@ -92,6 +92,7 @@ internal sealed class JobEndpoints(
             Kind = body.Kind!.Value,
             At = body.At?.ToUniversalTime() ?? now,
             Actor = caller.Actor,
+            From = cluster.Primary,
             To = await FindMemberAsync(cluster.ClusterId, body.To, context, cancellationToken),
             Fault = body.Fault,
             SwitchesBack = body.SwitchBack,
