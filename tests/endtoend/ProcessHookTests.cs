@@ -32,6 +32,58 @@ public sealed class ProcessHookTests : IDisposable
     }
 
     [Fact]
+    public async Task A_pre_hook_is_undone_once_the_restarted_primary_is_writable()
+    {
+        await using var fleet = await StartAsync();
+
+        // Start times come in whole seconds.
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancelled);
+        fleet.Server(0).Kill();
+        await WaitForHookAsync(fleet, times: 1);
+
+        await fleet.Server(0).RestartAsync(readOnly: true, Cancelled);
+        await ReleaseAsync();
+
+        await fleet.WaitForAsync("the second undo", () => Task.FromResult(Lines.Count(line => line == "undo") == 2));
+        Assert.False(await fleet.Server(0).QueryAsync<bool>("SELECT @@read_only", Cancelled));
+        Assert.Equal(["first", "waiting", "undo", "undo"], Lines.Where(line => line != "detected"));
+    }
+
+    [LongFact]
+    public async Task Post_hooks_that_found_the_new_primary_read_only_run_once_it_is_writable()
+    {
+        await using var fleet = await Fleet.StartAsync(
+            new TopologyOptions { Layout = TopologyLayout.ThreeNodes },
+            options =>
+                options with
+                {
+                    RunProcessHooks = true,
+                    ProcessesTimeoutSeconds = 120,
+                    PostMasterFailoverProcesses =
+                    [
+                        $"{Write("waiting")}; until test -e {_folder}/go; do sleep 0.1; done",
+                        Write("{successorPort}"),
+                    ],
+                },
+            Cancelled
+        );
+        await Task.Delay(TimeSpan.FromSeconds(1), Cancelled);
+        fleet.Server(0).Kill();
+        await WaitForHookAsync(fleet, times: 1);
+        var key = (await fleet.StateAsync()).ActiveRecovery!.Plan!.Candidate;
+        var successor = fleet.Server(key == fleet.Key(1) ? 1 : 2);
+
+        await fleet.EndHostAsync();
+        await successor.StopAsync(Cancelled);
+        await successor.RestartAsync(readOnly: true, Cancelled);
+        await ReleaseAsync();
+        await fleet.StartHostAsync(Cancelled);
+
+        await fleet.WaitForAsync("the last hook", () => Task.FromResult(Lines[^1] == $"{successor.Port}"));
+        Assert.False(await successor.QueryAsync<bool>("SELECT @@read_only", Cancelled));
+    }
+
+    [Fact]
     public async Task A_restarted_manager_repeats_only_the_interrupted_hook()
     {
         await using var fleet = await StartAsync();

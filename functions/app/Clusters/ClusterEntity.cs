@@ -97,7 +97,7 @@ public sealed partial class ClusterEntity(
         {
             AsksFirst = outbox.RequiresApproval(active),
             RunsPreHooks = RecoveryHooks.Precede(options, open.Request),
-            RunsPostHooks = RecoveryHooks.Apply(options, open.Request),
+            RunsPostHooks = RecoveryHooks.Follow(options, open.Request),
             SoFar = RecoveryTransitions.SoFar(state, active),
         };
     }

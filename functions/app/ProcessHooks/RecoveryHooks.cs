@@ -18,6 +18,10 @@ public sealed class RecoveryHooks(
     Ham4DbOptions options
 )
 {
+    private const string PreHook = RecoveryStepRecord.HookPrefix + "Pre";
+    private const string Postponed = "The hooks run again if the old primary is made writable.";
+    private const string Skipped = "The remaining hooks did not run";
+
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(1);
     private static readonly HookReport Superseded = new([
         "The hooks did not run, because newer work on the cluster has begun.",
@@ -63,6 +67,15 @@ public sealed class RecoveryHooks(
             Successor = outcome.Successor,
             LostReplicas = outcome.LostReplicas,
         };
+        if (recovery.Kind == RecoveryKind.ReadOnlyPrimary)
+        {
+            recovery = outcome.IsSuccessful ? await FindOwingAsync(recovery, cancellationToken) : null;
+            if (recovery is null)
+            {
+                return new HookReport([]);
+            }
+        }
+
         var point = input.IsFinal ? HookEvents.After(recovery) : HookPoint.PostPrimaryFailover;
         if (HookCatalog.Of(options, point).Count == 0 || await WasRefusedAsync(recovery, cancellationToken))
         {
@@ -71,13 +84,13 @@ public sealed class RecoveryHooks(
 
         if (await HasLostRoleAsync(recovery, cancellationToken))
         {
-            return new HookReport([
-                $"The remaining hooks did not run, because {recovery.Successor} is read-only again.",
-            ]);
+            return new HookReport([$"{Skipped}, because {recovery.Successor} is read-only again."]);
         }
 
         var hook = await events.AfterAsync(recovery, state, cancellationToken);
-        return await hooks.RunAsync(hook with { Point = point }, ticket, cancellationToken);
+        var isTooEarly = await CannotUndoYetAsync(recovery, cancellationToken);
+        var report = await hooks.RunAsync(hook with { Point = point }, ticket, cancellationToken);
+        return isTooEarly ? report with { Failures = [.. report.Failures, Postponed] } : report;
     }
 
     /// <summary>Runs <c>PostTakeMasterProcesses</c>.</summary>
@@ -99,30 +112,70 @@ public sealed class RecoveryHooks(
         return await hooks.RunAsync(hook, input.Ticket, cancellationToken);
     }
 
-    internal static bool Apply(Ham4DbOptions options, RecoveryRequest request) =>
-        options.RunProcessHooks
-        && !request.SkipsHooks
-        && HookCatalog.AppliesTo(request.Kind)
-        && request.ClusterId != RecoveryRequest.SelfTestClusterId;
-
     internal static bool Precede(Ham4DbOptions options, RecoveryRequest request) =>
-        Apply(options, request) && HookCatalog.Of(options, HookEvents.Before(request.Kind)).Count > 0;
+        AreEnabled(options, request)
+        && HookCatalog.AppliesTo(request.Kind)
+        && HookCatalog.Of(options, HookEvents.Before(request.Kind)).Count > 0;
+
+    internal static bool Follow(Ham4DbOptions options, RecoveryRequest request) =>
+        AreEnabled(options, request)
+        && (HookCatalog.AppliesTo(request.Kind) || request.Kind == RecoveryKind.ReadOnlyPrimary);
 
     internal static bool Follow(Ham4DbOptions options, OperationRecord operation) =>
         operation.Request.Kind == HookEvents.TakePrimary
         && HookCatalog.Of(options, HookPoint.PostTakePrimary).Count > 0;
 
-    // A switchover that was refused before any hook or change is not a failed failover.
-    private async Task<bool> WasRefusedAsync(RecoveryRecord recovery, CancellationToken cancellationToken)
+    private static bool AreEnabled(Ham4DbOptions options, RecoveryRequest request) =>
+        options.RunProcessHooks && !request.SkipsHooks && request.ClusterId != RecoveryRequest.SelfTestClusterId;
+
+    // Hooks cannot send clients to a read-only server, so its reopening runs those that found it read-only.
+    private async Task<RecoveryRecord?> FindOwingAsync(RecoveryRecord reopening, CancellationToken cancellationToken)
     {
-        if (recovery is not { Kind: RecoveryKind.PlannedTakeover, Successor: null, Plan: null })
+        var last = await store
+            .Recoveries.ListAsync(cancellationToken)
+            .Where(other => other.ClusterId == reopening.ClusterId && other.Epoch < reopening.Epoch)
+            .FirstOrDefaultAsync(
+                other =>
+                    other.Kind switch
+                    {
+                        RecoveryKind.DeadPrimary or RecoveryKind.PlannedTakeover => other.Successor is not null
+                            || Owes(other),
+                        RecoveryKind.ReadOnlyPrimary => other.Successor is not null && !Owes(other),
+                        _ => false,
+                    },
+                cancellationToken
+            );
+        return last is not null && Owes(last) && (last.Successor ?? last.Failed) == reopening.Failed ? last : null;
+    }
+
+    private static bool Owes(RecoveryRecord recovery) =>
+        recovery.Errors.Any(error => error == Postponed || error.StartsWith(Skipped, StringComparison.Ordinal));
+
+    private async Task<bool> CannotUndoYetAsync(RecoveryRecord recovery, CancellationToken cancellationToken)
+    {
+        if (
+            recovery.Successor is not null
+            || recovery.Kind.ReplacesSource()
+            || !await HasRunAsync(recovery, PreHook, cancellationToken)
+        )
         {
             return false;
         }
 
-        var steps = await store.Steps.ListAsync(recovery.Uid, cancellationToken);
-        return !steps.Exists(step => step.Step.StartsWith(RecoveryStepRecord.HookPrefix, StringComparison.Ordinal));
+        var answer = await engines.For(recovery.Failed).PingAsync(recovery.Failed, PingTimeout, cancellationToken);
+        return answer.IsWritable != true;
     }
+
+    private async Task<bool> HasRunAsync(RecoveryRecord recovery, string prefix, CancellationToken cancellationToken)
+    {
+        var steps = await store.Steps.ListAsync(recovery.Uid, cancellationToken);
+        return steps.Exists(step => step.Step.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
+    // A switchover that was refused before any hook or change is not a failed failover.
+    private async Task<bool> WasRefusedAsync(RecoveryRecord recovery, CancellationToken cancellationToken) =>
+        recovery is { Kind: RecoveryKind.PlannedTakeover, Successor: null, Plan: null }
+        && !await HasRunAsync(recovery, RecoveryStepRecord.HookPrefix, cancellationToken);
 
     // A manager can resume hours later, when an operator has long moved the primary elsewhere.
     private async Task<bool> HasLostRoleAsync(RecoveryRecord recovery, CancellationToken cancellationToken)
