@@ -53,6 +53,17 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
             return same;
         }
 
+        // Earlier aliases go first, because only an outdated current key causes another attempt.
+        var owned = await store.PrimaryEndpoints.ListAsync(cluster.ClusterId, cancellationToken);
+        foreach (var earlier in owned.Where(other => other.Key != key))
+        {
+            var stored = await store.PrimaryEndpoints.FindAsync(earlier.Key, cancellationToken);
+            if (stored.Row?.ClusterId == cluster.ClusterId)
+            {
+                await PointAsync(earlier.Key, cluster.ClusterId, stored.Row, stored.Version, cancellationToken);
+            }
+        }
+
         // The row is read before what it is written from: should a recovery point it meanwhile, this write is refused.
         var (row, version) = await store.PrimaryEndpoints.FindAsync(key, cancellationToken);
         if (row is not null && row.ClusterId != cluster.ClusterId)
@@ -66,12 +77,24 @@ public sealed class PrimaryEndpointUpdater(FleetStore store, Ham4DbOptions optio
                 return null;
             }
         }
-        if (await FindPrimaryAsync(cluster.ClusterId, cancellationToken) is not { } primary)
+
+        return await PointAsync(key, cluster.ClusterId, row, version, cancellationToken);
+    }
+
+    private async Task<PrimaryEndpoint?> PointAsync(
+        string key,
+        string clusterId,
+        PrimaryEndpoint? row,
+        string? version,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await FindPrimaryAsync(clusterId, cancellationToken) is not { } primary)
         {
-            return row?.ClusterId == cluster.ClusterId ? row : null;
+            return row?.ClusterId == clusterId ? row : null;
         }
         var addresses = await ResolveAsync(primary.Host, cancellationToken);
-        var wanted = Name(key, cluster.ClusterId, primary, row, addresses);
+        var wanted = Name(key, clusterId, primary, row, addresses);
         return wanted == row || await store.PrimaryEndpoints.TrySaveAsync(wanted, version, cancellationToken)
             ? wanted
             : null;

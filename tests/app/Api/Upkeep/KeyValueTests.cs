@@ -142,6 +142,21 @@ public sealed class KeyValueTests
     }
 
     [Fact]
+    public async Task The_key_of_an_earlier_alias_names_the_same_server()
+    {
+        await using var host = await ApiHost.StartAsync();
+        var keys = await AddAsync(host, "127.0.0.", "shop");
+        var id = (await host.Store.Directory.FindAsync(keys[0], ApiHost.Cancellation))!.ClusterId;
+        var earlier = new PrimaryEndpoint("mysql/master/old", id, keys[1], "", "");
+        await host.Store.PrimaryEndpoints.TrySaveAsync(earlier, version: null, ApiHost.Cancellation);
+
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores")).Ok;
+
+        Assert.Equal("127.0.0.1:3306", await ValueAsync(host, "mysql/master/old"));
+        Assert.Equal("127.0.0.1", await ValueAsync(host, "mysql/master/old/ipv4"));
+    }
+
+    [Fact]
     public async Task Whoever_read_a_key_before_a_promotion_does_not_write_it_after_it()
     {
         await using var host = await ApiHost.StartAsync();
