@@ -288,6 +288,22 @@ public sealed class ProxySqlPublisherTests
     }
 
     [Fact]
+    public async Task A_forgotten_reader_goes_offline_under_the_name_by_which_the_router_knows_it()
+    {
+        await using var proxy = new ProxySqlAdminServer();
+        proxy.Add(10, "127.1");
+        proxy.Add(20, "127.2");
+        await using var host = await HostAsync(proxy.Key);
+        await AddAsync(host);
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+
+        _ = (await host.GetAsync("/api/forget/127.0.0.2/3306")).Ok;
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+
+        await UntilAsync(() => proxy.Runtime == "10:127.1 20:127.0.0.3 20:127.2-off");
+    }
+
+    [Fact]
     public async Task A_member_keeps_the_name_by_which_the_router_knows_it()
     {
         await using var proxy = new ProxySqlAdminServer();

@@ -109,9 +109,8 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, int listedNodes, MySq
             .Where(key =>
                 !target.Writable.Contains(key) || _present.Exists(row => row.Is(admin.ReaderHostgroup, Spell(key)))
             );
-        var departed = _present
-            .Select(row => target.Primary with { Host = row.Host, Port = row.Port })
-            .Where(key => target.Departed.Contains(key.ToString()));
+        var departed = await FindDepartedAsync(target, cancellationToken);
+
         var statements = ProxySqlPlan.Make(
             admin,
             _present,
@@ -153,6 +152,25 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, int listedNodes, MySq
     {
         var rows = await QueryAsync(ProxySqlPlan.Select(admin), cancellationToken);
         _present = rows.ConvertAll(ProxySqlServer.Of);
+    }
+
+    // A server that was forgotten under one name can still be a member under another.
+    private async Task<IEnumerable<InstanceKey>> FindDepartedAsync(
+        RouteTarget target,
+        CancellationToken cancellationToken
+    )
+    {
+        List<InstanceKey> departed = [];
+        foreach (var text in target.Departed)
+        {
+            if (RouterText.TryParseAddress(text, target.Primary.Port, out var key))
+            {
+                departed.Add(key);
+            }
+        }
+
+        await LearnSpellingsAsync(departed, cancellationToken);
+        return departed.Select(Spell).Except(target.Readers.Keys.Append(target.Primary).Select(Spell));
     }
 
     // A row can name a member differently than the manager does, and ProxySQL may reach it only by that name.
