@@ -84,7 +84,13 @@ internal sealed class MySqlReplacement(
             }
             catch (Exception e) when (e is not OperationCanceledException && journal.Has(request.Order, Stopped))
             {
-                problem = e.Message;
+                var lacksAccount =
+                    request.Rebuild.FromBackup
+                    && e is ActionFailedException failure
+                    && MySqlServer.IsLoginRefused(failure);
+                problem = lacksAccount
+                    ? $"The backup lacks the agent's current account or password. Use a newer backup, or omit --from-backup. {e.Message}"
+                    : e.Message;
                 journal.Mark(request.Order, Undoing);
             }
         }

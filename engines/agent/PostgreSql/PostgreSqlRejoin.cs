@@ -11,6 +11,8 @@ namespace Ham4Db.Agent.PostgreSql;
 /// </summary>
 internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms programs, TimeProvider time)
 {
+    private static readonly TimeSpan LoginTimeout = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan LoginPoll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StreamTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan StreamPoll = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ArchiverPatience = TimeSpan.FromSeconds(10);
@@ -97,6 +99,10 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             _kept.Forget();
             progress.Say("starting as a standby");
             await StartAsync(request, start, progress, cancellationToken);
+            if (request.Rebuild is { FromBackup: true })
+            {
+                await WaitForLoginAsync(progress, cancellationToken);
+            }
             await WaitForStreamAsync(request, cancellationToken);
         }
         catch (Exception e) when (e is not OperationCanceledException && isNewSlot && !_server.IsRunning)
@@ -322,6 +328,25 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
     {
         var status = Path.Combine(programs.DataFolder, "pg_wal", "archive_status");
         return Directory.Exists(status) ? Directory.EnumerateFiles(status, "*.ready").Count() : 0;
+    }
+
+    // A backup from before a password rotation has the agent's account only when it has replayed the rotation.
+    private async Task WaitForLoginAsync(IActionProgress progress, CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                await _server.SqlAsync("SELECT 1", cancellationToken);
+                return;
+            }
+            catch (ActionFailedException) when (_server.IsRunning && time.GetElapsedTime(start) < LoginTimeout)
+            {
+                progress.Say("replaying WAL until the agent can log in");
+                await Task.Delay(LoginPoll, time, cancellationToken);
+            }
+        }
     }
 
     // A delayed standby starts no receiver until it has replayed the WAL of its backup.

@@ -42,7 +42,7 @@ public sealed class LeftoverTests
     public async Task A_replica_that_missed_a_switchover_and_needs_purged_logs_is_rebuilt()
     {
         await using var lab = await SiteLab.StartAsync("mariadb", far: 0, isPlaced: false);
-        var successor = (DatabaseServer)lab.Servers[1];
+
         await lab.Manager.RunAsync("downtime", "begin", lab.Address(3), "--reason", "repair");
         lab.Kill(3);
         await lab.AwaitWritesAsync();
@@ -53,16 +53,7 @@ public sealed class LeftoverTests
         await lab.Manager.RunAsync("downtime", "end", lab.Address(3));
         lab.Kill(0);
         await lab.AwaitWritesAsync();
-        await successor.ExecuteAsync("FLUSH BINARY LOGS", Token);
-        await lab.Cluster.WaitAsync("the purge", async () =>
-        {
-            await successor.ExecuteAsync("PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY", Token);
-            return await successor.QueryRowsAsync("SHOW BINARY LOGS", Token) is [_];
-        });
-
-        // A running manager reads the oldest log only once a minute.
-        lab.Manager.Kill();
-        await lab.Manager.StartAsync();
+        await ((MariaDbSiteLab)lab).PurgeLogsAsync(1);
 
         await lab.PowerOnAsync(3);
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Ham4Db.Managers.Tests.Sites;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 
@@ -118,17 +119,7 @@ public sealed class RestoreTests
         }
         else
         {
-            string[] login =
-            [
-                $"--socket={primary.SocketPath}",
-                $"--user={MySqlAgent.User}",
-                $"--password={MySqlAgent.Password}",
-            ];
-            await Shell.RunAsync(
-                Path.Combine(lab.Folder(0), "bin", "mariadb-backup"),
-                ["--no-defaults", "--backup", $"--target-dir={backup}", .. login],
-                Token
-            );
+            await BackUpMariaDbAsync(primary, backup);
         }
         await File.WriteAllTextAsync(Path.Combine(backup, Marker), "", Token);
         await lab.WriteAsync("after the backup");
@@ -147,6 +138,83 @@ public sealed class RestoreTests
         await AssertRestoredAsync(lab, server);
     }
 
+    [LongFact]
+    public async Task A_standby_replays_the_agents_account_if_the_backup_is_older()
+    {
+        await using var lab = await RebuildLab.StartAsync("postgresql", isPair: true);
+        var standby = (PostgreSqlNode)lab.Servers[1];
+        var backup = Path.Combine(lab.Folder(1), "backup");
+
+        await standby.StopAsync(Token);
+        await Shell.RunAsync("cp", ["-aT", standby.DataFolder, backup], Token);
+        await standby.StartAsync(Token);
+        await File.WriteAllTextAsync(Path.Combine(backup, Marker), "", Token);
+        await lab.QueryAsync(0, $"CREATE ROLE rotated SUPERUSER LOGIN PASSWORD '{PostgreSqlAccounts.ManagerPassword}'");
+        await File.AppendAllLinesAsync(
+            Path.Combine(lab.Folder(1), "passwords"),
+            [$"*:*:*:rotated:{PostgreSqlAccounts.ManagerPassword}"],
+            Token
+        );
+        await SetAgentOptionAsync(lab.Folder(1), "ManagerUser", "rotated");
+        await ConfigureAsync(lab, 1, ["cp", "-aT", backup, "{folder}"]);
+
+        // The delay stands for a long replay.
+        await lab.QueryAsync(1, "ALTER SYSTEM SET recovery_min_apply_delay = '30s'");
+
+        await lab.Manager.RunAsync("rebuild", lab.Address(1), "--from-backup", "--confirm");
+
+        await lab.QueryAsync(1, "ALTER SYSTEM RESET recovery_min_apply_delay");
+        await lab.QueryAsync(1, "SELECT pg_reload_conf()");
+
+        await AssertRestoredAsync(lab, 1);
+    }
+
+    [LongFact]
+    public async Task A_protected_cluster_copies_a_member_if_the_backup_needs_purged_logs()
+    {
+        await using var lab = await SiteLab.StartAsync("mariadb", far: 0, isPlaced: false);
+        var primary = (DatabaseServer)lab.Servers[0];
+        var backup = Path.Combine(primary.Folder, "backup");
+        await BackUpMariaDbAsync(primary, backup);
+        lab.Kill(3);
+        var restore = new JsonArray("cp", "-aT", backup, "{folder}");
+        await SetAgentOptionAsync(((DatabaseServer)lab.Servers[3]).Folder, "RestoreCommand", restore);
+        await lab.PowerOnAsync(3);
+        await lab.Cluster.WaitAsync("the replica", async () => await lab.ReadSourceAsync(3) == 0);
+        await ((MariaDbSiteLab)lab).PurgeLogsAsync(0);
+        await lab.AwaitHealthAsync();
+
+        var failure = await Assert.ThrowsAsync<TopologyException>(() =>
+            lab.Manager.RunAsync("rebuild", lab.Address(3), "--from-backup", "--confirm")
+        );
+
+        Assert.Contains("purged", failure.Message, StringComparison.Ordinal);
+        await lab.Cluster.WaitAsync("the automatic rebuild", async () => await lab.ReadSourceAsync(3) == 0);
+        Assert.Equal(2, (await lab.GetAsync("rebuilds")).GetArrayLength());
+    }
+
+    private static Task<string> BackUpMariaDbAsync(DatabaseServer server, string backup) =>
+        Shell.RunAsync(
+            Path.Combine(server.Folder, "bin", "mariadb-backup"),
+            [
+                "--no-defaults",
+                "--backup",
+                $"--target-dir={backup}",
+                $"--socket={server.SocketPath}",
+                $"--user={MySqlAgent.User}",
+                $"--password={MySqlAgent.Password}",
+            ],
+            Token
+        );
+
+    private static async Task SetAgentOptionAsync(string folder, string name, JsonNode value)
+    {
+        var file = Path.Combine(folder, "agent.json");
+        var settings = JsonNode.Parse(await File.ReadAllTextAsync(file, Token))!;
+        settings["Database"]![name] = value;
+        await File.WriteAllTextAsync(file, settings.ToJsonString(), Token);
+    }
+
     private static async Task AssertRestoredAsync(RebuildLab lab, params int[] servers)
     {
         await lab.AssertFollowAsync(servers);
@@ -155,10 +223,9 @@ public sealed class RestoreTests
 
     private static async Task ConfigureAsync(RebuildLab lab, int server, string[] command)
     {
-        var file = Path.Combine(lab.Folder(server), "agent.json");
-        var settings = JsonNode.Parse(await File.ReadAllTextAsync(file, Token))!;
-        settings["Database"]!["RestoreCommand"] = new JsonArray([.. command.Select(word => JsonValue.Create(word))]);
-        await File.WriteAllTextAsync(file, settings.ToJsonString(), Token);
+        var words = new JsonArray([.. command.Select(word => JsonValue.Create(word))]);
+        await SetAgentOptionAsync(lab.Folder(server), "RestoreCommand", words);
+
         await lab.RestartAgentAsync(server);
         await lab.WaitAsync("the agent plans a restore", async () =>
         {

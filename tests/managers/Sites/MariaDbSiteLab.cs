@@ -14,6 +14,21 @@ internal sealed class MariaDbSiteLab : SiteLab
 
     protected override WriterOptions Writing { get; } = new();
 
+    public async Task PurgeLogsAsync(int index)
+    {
+        var server = _topology!.Servers[index];
+        await server.ExecuteAsync("FLUSH BINARY LOGS", Token);
+        await Cluster.WaitAsync("the purge", async () =>
+        {
+            await server.ExecuteAsync("PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY", Token);
+            return await server.QueryRowsAsync("SHOW BINARY LOGS", Token) is [_];
+        });
+
+        // A running manager reads the oldest log only once a minute.
+        Manager.Kill();
+        await Manager.StartAsync();
+    }
+
     public override async Task<int> CountExportedRowsAsync(int server, int successor)
     {
         var folder = _topology!.Servers[server].Folder;
