@@ -71,7 +71,7 @@ public sealed partial record Ham4DbOptions
     /// <summary>Prefers <c>SHOW REPLICAS</c> to the process list, which lacks ports.</summary>
     public bool DiscoverByShowSlaveHosts { get; init; } = true;
 
-    /// <summary>Retention of unreachable instances, except former primaries.</summary>
+    /// <summary>Retention of unreachable instances, except former primaries and the members of a protected cluster.</summary>
     [OptionRule(Min = 1, Max = 876_000)]
     public int UnseenInstanceForgetHours { get; init; } = 240;
 
