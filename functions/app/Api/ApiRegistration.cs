@@ -50,7 +50,7 @@ public static class ApiRegistration
             .AddSingleton<SiteChanges>()
             .AddSingleton<DesiredChanges>()
             .AddSingleton<RecoveryHistory>()
-            .AddSingleton<Decisions>()
+            .AddSingleton<OperatorDecisions>()
             .AddSingleton<OperationRunner>()
             .AddSingleton<TopologyOperations>()
             .AddSingleton<Maintenance>()

@@ -17,7 +17,7 @@ internal sealed class ServerRestart(
     RestartChecks checks,
     FleetLookup lookup,
     FleetReader reader,
-    Decisions decisions,
+    OperatorDecisions decisions,
     TopologyOperations operations,
     Discovery discovery,
     EngineRegistry engines,

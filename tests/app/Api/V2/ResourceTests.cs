@@ -67,7 +67,7 @@ public sealed class ResourceTests
             .ReadInstanceAsync(new InstanceKey(DatabaseEngine.MySql, "db2", 3306), ApiHost.Cancellation);
         _ = (await host.PostAsync(Downtime, """{"reason":"fan"}""")).Raw;
         var changed = await Assert.ThrowsAsync<OperationException>(() =>
-            host.Service<Decisions>().EndDowntimeAsync(seen, isConditional: true, caller, ApiHost.Cancellation)
+            host.Service<OperatorDecisions>().EndDowntimeAsync(seen, isConditional: true, caller, ApiHost.Cancellation)
         );
         Assert.Equal(OperationError.Precondition, changed.Error);
         Assert.Equal("fan", (await host.GetAsync(Downtime)).Raw.GetProperty("reason").GetString());

@@ -8,7 +8,7 @@ namespace Ham4Db.Functions.Api.Legacy.Calls;
 /// <summary>Calls that acknowledge recoveries, which ends the block on further automatic ones.</summary>
 internal sealed class AcknowledgeCalls(
     CallTargets targets,
-    Decisions decisions,
+    OperatorDecisions decisions,
     RecoveryHistory history,
     RecoveryScope scope
 ) : ILegacyRoutes

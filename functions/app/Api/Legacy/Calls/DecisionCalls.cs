@@ -6,7 +6,8 @@ using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
 namespace Ham4Db.Functions.Api.Legacy.Calls;
 
 /// <summary>Calls that decide about instances and about recoveries as such.</summary>
-internal sealed class DecisionCalls(CallTargets targets, Decisions decisions, Ham4DbOptions options) : ILegacyRoutes
+internal sealed class DecisionCalls(CallTargets targets, OperatorDecisions decisions, Ham4DbOptions options)
+    : ILegacyRoutes
 {
     private const string Enabled = "enabled";
     private const string Disabled = "disabled";

@@ -14,7 +14,7 @@ namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about what people decide of instances: downtimes, maintenance, promotion rules.</summary>
 internal sealed class DecisionEndpoints(
-    Decisions decisions,
+    OperatorDecisions decisions,
     Maintenance maintenance,
     FleetReader reader,
     FleetLookup lookup,

@@ -16,7 +16,7 @@ namespace Ham4Db.Functions.Api.V2.Endpoints;
 internal sealed class RecoveryEndpoints(
     RecoveryHistory history,
     DetectionHistory detections,
-    Decisions decisions,
+    OperatorDecisions decisions,
     FleetLookup lookup,
     FleetReader reader
 ) : IEndpointGroup

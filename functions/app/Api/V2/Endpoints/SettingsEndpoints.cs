@@ -10,8 +10,12 @@ using Microsoft.AspNetCore.Routing;
 namespace Ham4Db.Functions.Api.V2.Endpoints;
 
 /// <summary>Resources about what people set: everywhere, and for a cluster.</summary>
-internal sealed class SettingsEndpoints(Decisions decisions, Naming naming, FleetReader reader, FleetLookup lookup)
-    : IEndpointGroup
+internal sealed class SettingsEndpoints(
+    OperatorDecisions decisions,
+    Naming naming,
+    FleetReader reader,
+    FleetLookup lookup
+) : IEndpointGroup
 {
     public void Map(RouteGroupBuilder group)
     {

@@ -8,7 +8,7 @@ using Ham4Db.Functions.Store;
 namespace Ham4Db.Functions.Services;
 
 /// <summary>What people decide: downtimes, promotion rules, acknowledgements, the global switch.</summary>
-internal sealed class Decisions(FleetStore store, Audit audit, Ham4DbOptions options, TimeProvider time)
+internal sealed class OperatorDecisions(FleetStore store, Audit audit, Ham4DbOptions options, TimeProvider time)
 {
     /// <summary>Begins a downtime, or replaces the one that runs.</summary>
     /// <param name="instance">The instance.</param>
