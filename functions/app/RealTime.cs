@@ -1,34 +1,29 @@
 using System.Diagnostics.CodeAnalysis;
 
 // These types run only on real sockets or in a process of their own, so the simulator never runs their timers.
+[assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:Ham4Db.Functions.Events.ReceiverHost")]
 [assembly: SuppressMessage(
     "ApiDesign",
     "RS0030",
     Scope = "type",
-    Target = "~T:Ham4Db.Functions.ProcessHooks.Receiver.ReceiverHost"
-)]
-[assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:Ham4Db.Functions.Routing.RouterSocket")]
-[assembly: SuppressMessage(
-    "ApiDesign",
-    "RS0030",
-    Scope = "type",
-    Target = "~T:Ham4Db.Functions.Routing.ProxySql.ProxySqlSession"
+    Target = "~T:Ham4Db.Functions.Publishing.RouterSocket"
 )]
 [assembly: SuppressMessage(
     "ApiDesign",
     "RS0030",
     Scope = "type",
-    Target = "~T:Ham4Db.Functions.Routing.PgBouncer.PgBouncerSession"
+    Target = "~T:Ham4Db.Functions.Publishing.ProxySqlSession"
 )]
 [assembly: SuppressMessage(
     "ApiDesign",
     "RS0030",
     Scope = "type",
-    Target = "~T:Ham4Db.Functions.ServiceDiscovery.Targets.EtcdTarget"
+    Target = "~T:Ham4Db.Functions.Publishing.PgBouncerSession"
 )]
+[assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:Ham4Db.Functions.Publishing.EtcdTarget")]
 [assembly: SuppressMessage(
     "ApiDesign",
     "RS0030",
     Scope = "type",
-    Target = "~T:Ham4Db.Functions.ServiceDiscovery.Targets.ZooKeeper.ZooKeeperTarget"
+    Target = "~T:Ham4Db.Functions.Publishing.ZooKeeperTarget"
 )]

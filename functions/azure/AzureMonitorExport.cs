@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 
-namespace Ham4Db.Functions.Telemetry;
+namespace Ham4Db.Functions.Publishing;
 
 /// <summary>Exports logs, metrics and spans to Application Insights, where alert rules ask for them.</summary>
 public static class AzureMonitorExport

@@ -1,8 +1,7 @@
 using Ham4Db.Cli.Hosting;
 using Ham4Db.Functions.Api;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Publishing;
 using Ham4Db.Runtime.Hosting;
 using Microsoft.DurableTask.Client;
 using Microsoft.Extensions.DependencyInjection;

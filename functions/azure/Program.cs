@@ -1,8 +1,7 @@
-using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Hosting.Warmup;
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Publishing;
+using Ham4Db.Functions.Records;
 using Microsoft.Azure.Functions.Worker.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

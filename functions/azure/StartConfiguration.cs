@@ -1,5 +1,4 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 using Microsoft.Extensions.Configuration;
 
 namespace Ham4Db.Functions.Hosting;

@@ -1,7 +1,6 @@
 using Azure.Identity;
 using Azure.Storage.Queues;
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Microsoft.Extensions.Configuration;
 
 namespace Ham4Db.Functions.Hosting;

@@ -10,37 +10,15 @@ public sealed class LayerTests
 
     private static readonly string[] Order =
     [
-        "Common",
-        "State",
+        "Records",
         "Configuration",
-        "Store",
-        "Instrumentation",
-        "History",
-        "Agents",
-        "Inventory",
-        "Managers",
-        "Webhooks",
-        "ProcessHooks",
-        "Clusters",
-        "ReadModel",
-        "Sessions",
-        "Telemetry",
-        "PseudoGtid",
-        "ServiceDiscovery",
-        "Routing",
-        "Readiness",
-        "Recovery",
-        "Operations",
-        "Rebuilding",
-        "Probing",
-        "Reconciliation",
+        "Fleet",
+        "Events",
+        "Decisions",
+        "Publishing",
+        "Changes",
         "Monitoring",
-        "Services",
-        "RollingRestarts",
-        "Jobs",
-        "Setup",
-        "Retention",
-        "Alerts",
+        "Work",
         "Api",
         "Hosting",
     ];
@@ -63,7 +41,7 @@ public sealed class LayerTests
         Assert.Empty(Order[..^1].SelectMany((directory, index) => FindUsers(directory, Order[(index + 1)..])));
 
     [Fact]
-    public void The_search_finds_a_dependency() => Assert.NotEmpty(FindUsers("Recovery", ["Store"]));
+    public void The_search_finds_a_dependency() => Assert.NotEmpty(FindUsers("Changes", ["Fleet"]));
 
     private static IEnumerable<string> FindUsers(string directory, string[] used) =>
         App.That()

@@ -1,12 +1,11 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Hosting;
 using Ham4Db.Functions.Monitoring;
-using Ham4Db.Functions.Retention;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Records;
+using Ham4Db.Functions.Work;
 using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Worker.Builder;
 using Ham4Db.Storage;

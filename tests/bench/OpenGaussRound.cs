@@ -3,9 +3,8 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using Microsoft.Extensions.DependencyInjection;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;

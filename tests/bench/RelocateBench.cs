@@ -2,9 +2,8 @@ using System.Diagnostics;
 using System.Text.Json;
 using Ham4Db.Core.Operations;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Ham4Db.Bench.Rivals;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Bench;
 

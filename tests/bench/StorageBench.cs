@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Storage;
 using Ham4Db.Topologies;
 

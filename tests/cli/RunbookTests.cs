@@ -73,7 +73,7 @@ public sealed partial class RunbookTests
     public void Its_address_is_below_the_advertised_one(string advertised, string prefix, string expected) =>
         Assert.Equal(
             expected,
-            Functions.Webhooks.Runbook.Url(
+            Functions.Events.Runbook.Url(
                 AnalysisCode.DeadPrimary,
                 new() { HTTPAdvertise = advertised, URLPrefix = prefix }
             )

@@ -2,10 +2,10 @@ using Ham4Db.Cli.Tests.Support;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.Snapshots;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Api;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Records;
+using Ham4Db.Functions.Work;
 
 namespace Ham4Db.Cli.Tests;
 

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Durability.Tests.Support;
-using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.Records;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 
 namespace Ham4Db.Durability.Tests;

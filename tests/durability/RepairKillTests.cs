@@ -2,7 +2,7 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Durability.Tests.Support;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 

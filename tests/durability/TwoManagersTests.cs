@@ -1,7 +1,7 @@
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Durability.Tests.Support;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Records;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 
 namespace Ham4Db.Durability.Tests;

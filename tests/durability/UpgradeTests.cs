@@ -1,6 +1,6 @@
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Durability.Tests.Support;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Microsoft.Data.Sqlite;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 

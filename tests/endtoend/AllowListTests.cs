@@ -3,8 +3,8 @@ using System.Net.Sockets;
 using System.Text;
 using Ham4Db.Core.Model;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Configuration.Hosts;
-using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Topologies;
 using Microsoft.Extensions.DependencyInjection;
 

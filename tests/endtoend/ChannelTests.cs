@@ -1,5 +1,5 @@
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;

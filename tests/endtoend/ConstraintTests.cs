@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;
@@ -85,11 +85,11 @@ public sealed class ConstraintTests
             StringComparison.Ordinal
         );
         var request = await fleet.TakeoverRequestAsync(designated: null) with { ChooseSuccessor = false };
-        var id = Functions.Recovery.RecoverCluster.InstanceId(fleet.ClusterId);
+        var id = Functions.Changes.RecoverCluster.InstanceId(fleet.ClusterId);
         Assert.True(
-            await Functions.Common.DurableStart.TryAsync(
+            await Functions.Records.DurableStart.TryAsync(
                 fleet.Client,
-                nameof(Functions.Recovery.RecoverCluster),
+                nameof(Functions.Changes.RecoverCluster),
                 request,
                 id,
                 Cancelled

@@ -1,6 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Topologies;
 using Microsoft.Extensions.DependencyInjection;
 

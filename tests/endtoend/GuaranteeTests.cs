@@ -3,7 +3,7 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.History;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;

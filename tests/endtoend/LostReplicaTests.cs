@@ -1,8 +1,8 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;

@@ -1,7 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Monitoring.Measurements;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Topologies;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;

@@ -1,10 +1,8 @@
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.Reconciliation.Triggers;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using Microsoft.Extensions.DependencyInjection;
 

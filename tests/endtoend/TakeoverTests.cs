@@ -1,8 +1,8 @@
 using Ham4Db.Core.Model;
 using Ham4Db.EndToEnd.Tests.Support;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using MySqlConnector;
 

@@ -2,10 +2,10 @@ using System.Diagnostics.Metrics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.Configuration.Loading;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Publishing;
+using Ham4Db.Functions.Records;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Infra.Tests;

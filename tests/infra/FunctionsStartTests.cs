@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Monitoring.Shards;
+using Ham4Db.Functions.Monitoring;
 using Microsoft.Azure.Functions.Worker.Core.FunctionMetadata;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Infra.Tests;
 

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 using Microsoft.Extensions.Configuration;
 
 namespace Ham4Db.Infra.Tests;

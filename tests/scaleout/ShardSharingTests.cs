@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Managers;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.ScaleOut.Tests.Support;
 using Ham4Db.Simulation;
 using Ham4Db.Storage;

@@ -1,10 +1,7 @@
 using System.Diagnostics;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Managers;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.ScaleOut.Tests.Hosting;
 using Ham4Db.ScaleOut.Tests.Support;
 using Ham4Db.Storage;

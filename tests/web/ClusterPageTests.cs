@@ -2,9 +2,7 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Agents;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.Records;
 using Ham4Db.Web.Tests.Support;
 using Microsoft.Playwright;
 

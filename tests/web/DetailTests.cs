@@ -1,13 +1,8 @@
 using System.Text.RegularExpressions;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Agents;
-using Ham4Db.Functions.State.History;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.State.Publishing;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Web.Tests.Support;
 using Microsoft.Playwright;
 

@@ -1,7 +1,6 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Web.Tests.Support;
 using Microsoft.Playwright;
 

@@ -1,6 +1,5 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.State.Agents;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Records;
 using Ham4Db.Web.Tests.Support;
 using Microsoft.Playwright;
 using CoreFlavor = Ham4Db.Core.Model.ServerFlavor;

@@ -5,7 +5,6 @@ using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Commands;
 using Ham4Db.Cli.Hosting;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.Routing;
 using Microsoft.Extensions.Logging;

@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Text.Json;
 using Ham4Db.Cli.Client;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Cli.Demo;

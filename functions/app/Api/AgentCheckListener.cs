@@ -3,8 +3,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Routing;
-using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Publishing;
+using Ham4Db.Functions.Work;
 using Microsoft.Extensions.Hosting;
 
 namespace Ham4Db.Functions.Api;

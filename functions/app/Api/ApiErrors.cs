@@ -1,7 +1,4 @@
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.Legacy;
-using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Storage;
 using Microsoft.AspNetCore.Http;
 

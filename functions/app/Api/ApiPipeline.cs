@@ -1,8 +1,3 @@
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.Health;
-using Ham4Db.Functions.Api.Legacy;
-using Ham4Db.Functions.Api.V2;
-using Ham4Db.Functions.Api.Web;
 using Ham4Db.Functions.Configuration;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,7 +1,6 @@
 using System.Net;
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Configuration.Access;
-using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 

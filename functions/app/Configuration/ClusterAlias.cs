@@ -1,5 +1,3 @@
-using Ham4Db.Functions.State.Clusters;
-
 namespace Ham4Db.Functions.Configuration;
 
 /// <summary>What a cluster is called.</summary>

@@ -1,5 +1,3 @@
-using Ham4Db.Functions.Configuration.Joining;
-
 namespace Ham4Db.Functions.Configuration;
 
 public sealed partial record Ham4DbOptions

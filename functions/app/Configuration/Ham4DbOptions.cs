@@ -1,5 +1,4 @@
 using System.Text;
-using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Functions.Configuration;
 

@@ -1,5 +1,3 @@
-using Ham4Db.Functions.Configuration.Hosts;
-
 namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Where the service listens.</summary>

@@ -1,7 +1,6 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Configuration.Hosts;
 
 namespace Ham4Db.Functions.Configuration;
 

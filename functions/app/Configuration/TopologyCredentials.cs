@@ -1,5 +1,3 @@
-using Ham4Db.Functions.Configuration.Hosts;
-
 namespace Ham4Db.Functions.Configuration;
 
 /// <summary>An account for the servers that a pattern chooses: one item of <see cref="Ham4DbOptions.MySQLTopologyCredentials"/>.</summary>

@@ -1,6 +1,6 @@
 using Ham4Db.Agents;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Api.Agents;
+using Ham4Db.Functions.Api;
+using Ham4Db.Functions.Fleet;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Hosting;

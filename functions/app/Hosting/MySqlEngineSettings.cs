@@ -1,6 +1,5 @@
 using Ham4Db.Engines.MySql;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Hosts;
 
 namespace Ham4Db.Functions.Hosting;
 

@@ -1,5 +1,4 @@
-using Ham4Db.Functions.Routing;
-using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.Publishing;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Hosting;

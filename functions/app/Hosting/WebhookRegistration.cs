@@ -1,10 +1,6 @@
-using Ham4Db.Functions.Alerts;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.ProcessHooks;
-using Ham4Db.Functions.ProcessHooks.Shell;
-using Ham4Db.Functions.Webhooks;
-using Ham4Db.Functions.Webhooks.Delivery;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.Api;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Events;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Hosting;

@@ -1,14 +1,8 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Reconciliation;
-using Ham4Db.Functions.Reconciliation.Fences;
-using Ham4Db.Functions.Reconciliation.Triggers;
-using Ham4Db.Functions.Recovery.Fencing;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;
 

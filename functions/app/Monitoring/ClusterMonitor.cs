@@ -1,10 +1,6 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Reconciliation;
-using Ham4Db.Functions.Reconciliation.Fences;
-using Ham4Db.Functions.State.Inventory;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Monitoring;

@@ -1,9 +1,4 @@
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Readiness;
-using Ham4Db.Functions.Reconciliation;
-using Ham4Db.Functions.Reconciliation.Fences;
-using Ham4Db.Functions.Reconciliation.Triggers;
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Changes;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Monitoring;

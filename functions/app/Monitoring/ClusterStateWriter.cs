@@ -1,12 +1,8 @@
 using Ham4Db.Core.Analysis;
+using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Readiness;
-using Ham4Db.Functions.Routing;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Publishing;
 
 namespace Ham4Db.Functions.Monitoring;
 

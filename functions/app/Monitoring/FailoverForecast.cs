@@ -1,11 +1,8 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store.Caches;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;
 

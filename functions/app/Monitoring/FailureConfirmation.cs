@@ -1,7 +1,6 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Recovery;
+using Ham4Db.Functions.Changes;
 
 namespace Ham4Db.Functions.Monitoring;
 

@@ -1,13 +1,8 @@
 using Ham4Db.Core.Health;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Reconciliation.Triggers;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Publishing;
-using Ham4Db.Functions.Store.Caches;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Events;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;
 

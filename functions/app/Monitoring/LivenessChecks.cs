@@ -1,6 +1,5 @@
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Instrumentation;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;
 

@@ -1,6 +1,5 @@
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Publishing;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Monitoring;

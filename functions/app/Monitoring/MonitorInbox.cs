@@ -1,6 +1,3 @@
-using Ham4Db.Functions.Monitoring.Measurements;
-using Ham4Db.Functions.State.Inventory;
-
 namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>Answers the requests that other processes leave for a cluster's monitor in the directory.</summary>

@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Routing;
-using Ham4Db.Functions.Webhooks.Delivery;
+using Ham4Db.Functions.Events;
+using Ham4Db.Functions.Publishing;
 
 namespace Ham4Db.Functions.Monitoring;
 

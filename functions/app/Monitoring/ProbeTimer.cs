@@ -1,6 +1,4 @@
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.Monitoring.Shards;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;
 

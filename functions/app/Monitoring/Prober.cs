@@ -1,12 +1,7 @@
 using System.Collections.Concurrent;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Instrumentation;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.State.Managers;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;
 

@@ -3,10 +3,7 @@ using System.Security.Cryptography;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.PseudoGtid;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;
 

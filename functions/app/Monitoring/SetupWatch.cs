@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Ham4Db.Core.Protection;
-using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.Changes;
 
 namespace Ham4Db.Functions.Monitoring;
 

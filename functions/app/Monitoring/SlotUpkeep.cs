@@ -1,5 +1,4 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Probing;
 
 namespace Ham4Db.Functions.Monitoring;
 

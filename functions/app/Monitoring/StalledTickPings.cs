@@ -1,5 +1,4 @@
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;
 

@@ -2,8 +2,8 @@ using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Protection;
-using Ham4Db.Functions.Agents;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;
 

@@ -1,6 +1,5 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Changes;
 
 namespace Ham4Db.Functions.Monitoring;
 

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Reconciliation.Fences;
 
 namespace Ham4Db.Functions.Monitoring;
 

@@ -1,6 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text;
-using Ham4Db.Functions.Configuration.Loading;
+using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Cli.Client;
 

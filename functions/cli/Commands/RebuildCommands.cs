@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Commands.Setup;
 using Ham4Db.Cli.Rendering;
-using Ham4Db.Functions.State.Setup;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Cli.Commands;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.Webhooks;
+using Ham4Db.Functions.Events;
 
 namespace Ham4Db.Cli.Commands;
 

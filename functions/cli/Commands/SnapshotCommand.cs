@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Snapshots;
-using Ham4Db.Functions.Api.Snapshots;
+using Ham4Db.Functions.Api;
 
 namespace Ham4Db.Cli.Commands;
 

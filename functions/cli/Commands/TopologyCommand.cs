@@ -2,7 +2,9 @@ using System.CommandLine;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Cli.Snapshots;
-using Ham4Db.Functions.Api.Snapshots;
+using Ham4Db.Functions.Api;
+using PastTopologyView = Ham4Db.Cli.Rendering.PastTopologyView;
+using TopologyView = Ham4Db.Cli.Rendering.TopologyView;
 
 namespace Ham4Db.Cli.Commands;
 

@@ -1,14 +1,9 @@
 using System.Diagnostics;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
-using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.Configuration.Loading;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Hosting.Warmup;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Managers.Leases;
 using Ham4Db.Functions.Monitoring;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Publishing;
 using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Worker.Builder;
 using Ham4Db.Storage;

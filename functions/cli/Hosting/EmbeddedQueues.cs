@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Publishing;
 using Ham4Db.Runtime.Hosting;
 
 namespace Ham4Db.Cli.Hosting;

@@ -1,5 +1,4 @@
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Runtime.Queues;
 
 namespace Ham4Db.Cli.Hosting;

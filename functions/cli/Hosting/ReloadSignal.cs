@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Cli.Hosting;
 

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.Snapshots;
+using Ham4Db.Functions.Api;
 
 namespace Ham4Db.Cli.Snapshots;
 

@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Net;
 using System.Text.Json;
 using Ham4Db.Cli.Client;
-using Ham4Db.Functions.Api.Snapshots;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.Configuration.Loading;
+using Ham4Db.Functions.Api;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Cli.Snapshots;
 

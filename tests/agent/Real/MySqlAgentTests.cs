@@ -1,7 +1,7 @@
 using Ham4Db.Agent.MySql;
 using Ham4Db.Agent.Tests.Registration;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.Extensions.DependencyInjection;

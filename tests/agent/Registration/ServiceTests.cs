@@ -1,7 +1,7 @@
 using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.State.Agents;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 

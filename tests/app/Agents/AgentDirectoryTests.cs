@@ -1,9 +1,8 @@
 using Ham4Db.Agents;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Agents;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

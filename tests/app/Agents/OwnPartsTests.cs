@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Readiness;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;

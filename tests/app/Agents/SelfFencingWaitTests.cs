@@ -1,8 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.Recovery.Fencing;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.Extensions.DependencyInjection;
 

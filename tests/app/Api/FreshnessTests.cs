@@ -1,6 +1,6 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Fakes;
 
 namespace Ham4Db.Functions.Tests.Api;

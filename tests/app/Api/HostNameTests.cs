@@ -1,6 +1,5 @@
 using System.Net;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.Tests.Api.Access;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 

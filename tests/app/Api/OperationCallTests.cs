@@ -2,8 +2,7 @@ using System.Net;
 using System.Text;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Operations;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Monitoring;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Access;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Webhooks;

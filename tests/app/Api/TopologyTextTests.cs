@@ -1,8 +1,8 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Api.Topology;
+using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Functions.Tests.Api;
 

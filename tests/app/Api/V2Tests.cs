@@ -173,7 +173,7 @@ public sealed class V2Tests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFleet>
             .GetString()!;
         var now = DateTimeOffset.UtcNow;
         var (state, version) = await host.Store.States.GetVersionedAsync(id, ApiHost.Cancellation);
-        var block = new Functions.State.Clusters.BlockedRecovery(
+        var block = new Functions.Records.BlockedRecovery(
             Fakes.ScriptedFleet.Key("db1"),
             Core.Analysis.AnalysisCode.DeadPrimary,
             "Recovery x is not acknowledged.",

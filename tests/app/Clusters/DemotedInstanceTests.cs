@@ -1,5 +1,5 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Functions.Tests.Clusters;
 

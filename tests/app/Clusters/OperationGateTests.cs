@@ -1,8 +1,6 @@
 using Ham4Db.Core.Operations;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Fakes;
 
 namespace Ham4Db.Functions.Tests.Clusters;

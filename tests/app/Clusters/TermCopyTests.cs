@@ -1,8 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Clusters.Transitions;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Functions.Tests.Clusters;
 

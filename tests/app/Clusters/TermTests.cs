@@ -1,9 +1,9 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Protection;
-using Ham4Db.Functions.Reconciliation;
-using Ham4Db.Functions.Sessions;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Functions.Tests.Clusters;
 

@@ -1,6 +1,6 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Fakes;
 
 namespace Ham4Db.Functions.Tests.Clusters;

@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Functions.Tests.Compatibility;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Ham4Db.Functions.Configuration.Hosts;
+using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Tests.Configuration;
 

@@ -1,6 +1,5 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 using Microsoft.Extensions.Configuration;
 
 namespace Ham4Db.Functions.Tests.Configuration;

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Functions.Tests.Configuration;
 

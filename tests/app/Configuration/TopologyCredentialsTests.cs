@@ -1,7 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Engines.MySql;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Hosts;
 using Ham4Db.Functions.Hosting;
 
 namespace Ham4Db.Functions.Tests.Configuration;

@@ -1,5 +1,4 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 
 namespace Ham4Db.Functions.Tests.Configuration;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
 
 namespace Ham4Db.Functions.Tests.Configuration;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Ham4Db.Functions.Configuration.Loading;
+using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Tests.Configuration;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Tests.Fakes;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Ham4Db.Functions.Tests.Hosting;

@@ -1,9 +1,8 @@
 using System.Reflection;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Rejoin;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Records;
 using Microsoft.Azure.Functions.Worker;
 
 namespace Ham4Db.Functions.Tests.Hosting;

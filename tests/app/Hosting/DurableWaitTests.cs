@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Functions.Tests.Hosting;
 

@@ -1,5 +1,5 @@
 using System.Runtime;
-using Ham4Db.Functions.Hosting.Warmup;
+using Ham4Db.Functions.Hosting;
 
 namespace Ham4Db.Functions.Tests.Hosting;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Inventory;
+using Ham4Db.Functions.Fleet;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Ham4Db.Functions.Tests.Inventory;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Tests.Inventory;
 

@@ -1,7 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory.Hosts;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Storage;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Inventory.Hosts;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 
 namespace Ham4Db.Functions.Tests.Inventory;

@@ -1,14 +1,10 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring;
-using Ham4Db.Functions.Monitoring.Measurements;
-using Ham4Db.Functions.Reconciliation;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;

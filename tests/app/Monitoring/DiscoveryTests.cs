@@ -1,11 +1,9 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.Extensions.Time.Testing;

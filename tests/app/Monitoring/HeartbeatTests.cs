@@ -1,12 +1,10 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Inventory;
 using Ham4Db.Functions.Monitoring;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Store;
 using Ham4Db.Functions.Tests.Fakes;
 using Ham4Db.Storage;
 using Microsoft.Extensions.DependencyInjection;

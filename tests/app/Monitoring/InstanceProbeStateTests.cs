@@ -1,5 +1,5 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Monitoring;
 
 namespace Ham4Db.Functions.Tests.Monitoring;
 

@@ -1,5 +1,4 @@
 using Ham4Db.Functions.Monitoring;
-using Ham4Db.Functions.Probing;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Ham4Db.Functions.Tests.Monitoring;

@@ -1,11 +1,10 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Decisions;
 using Ham4Db.Functions.Monitoring;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.DurableTask;
 using Microsoft.DurableTask.Client;

@@ -1,5 +1,5 @@
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.State.Managers;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Functions.Tests.Monitoring;
 

@@ -1,6 +1,6 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Monitoring.Measurements;
-using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.Extensions.Time.Testing;
 

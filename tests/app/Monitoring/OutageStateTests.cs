@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Tests.Fakes;
 
 namespace Ham4Db.Functions.Tests.Monitoring;

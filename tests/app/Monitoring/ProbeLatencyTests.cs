@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Monitoring;
 
 namespace Ham4Db.Functions.Tests.Monitoring;
 

@@ -1,9 +1,8 @@
 using Ham4Db.Core.Model;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Monitoring;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.DurableTask.Client;

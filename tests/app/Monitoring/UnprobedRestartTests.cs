@@ -1,6 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Probing;
+using Ham4Db.Functions.Monitoring;
 
 namespace Ham4Db.Functions.Tests.Monitoring;
 

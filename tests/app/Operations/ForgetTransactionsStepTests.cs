@@ -1,9 +1,7 @@
 using Ham4Db.Core.Operations;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.Operations;
-using Ham4Db.Functions.Operations.Steps;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,7 +1,5 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
-using Ham4Db.Functions.ProcessHooks;
-using Ham4Db.Functions.ProcessHooks.Shell;
+using Ham4Db.Functions.Events;
 using Ham4Db.Functions.Tests.Configuration;
 using Ham4Db.Functions.Tests.Webhooks;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;

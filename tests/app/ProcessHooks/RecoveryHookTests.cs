@@ -1,12 +1,11 @@
 using System.Text.Json;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ProcessHooks.Receiver;
-using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.Events;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Configuration;
 using Ham4Db.Functions.Tests.Webhooks;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
-using Ham4Db.Functions.Webhooks.Delivery;
 using Ham4Db.Topologies;
 using Microsoft.AspNetCore.Builder;
 

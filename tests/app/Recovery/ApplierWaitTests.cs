@@ -1,6 +1,6 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Recovery.Failover;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,8 +1,8 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Clusters;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Decisions;
 using Ham4Db.Functions.Tests.Fakes;
 
 namespace Ham4Db.Functions.Tests.Recovery;

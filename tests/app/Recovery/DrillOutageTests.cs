@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.Jobs;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
+using Ham4Db.Functions.Work;
 
 namespace Ham4Db.Functions.Tests.Recovery;
 

@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.DurableTask.Client;
 

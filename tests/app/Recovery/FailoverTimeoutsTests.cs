@@ -1,5 +1,5 @@
 using Ham4Db.Functions.Configuration;
-using static Ham4Db.Functions.Recovery.FailoverTimeouts;
+using static Ham4Db.Functions.Changes.FailoverTimeouts;
 
 namespace Ham4Db.Functions.Tests.Recovery;
 

@@ -1,13 +1,10 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.History;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Monitoring;
-using Ham4Db.Functions.Probing;
-using Ham4Db.Functions.Reconciliation.Fences;
-using Ham4Db.Functions.Recovery.Repair;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.Extensions.DependencyInjection;
 

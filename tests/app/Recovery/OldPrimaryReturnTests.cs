@@ -1,6 +1,5 @@
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.Recovery.Failover;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Monitoring;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,7 +1,6 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.Recovery.Failover;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 
 namespace Ham4Db.Functions.Tests.Recovery;

@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery.Replicas;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Tests.Recovery;
 

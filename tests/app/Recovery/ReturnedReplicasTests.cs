@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Recovery.Fencing;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,5 +1,5 @@
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Recovery.Failover;
+using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Tests.Fakes;
 
 namespace Ham4Db.Functions.Tests.Recovery;

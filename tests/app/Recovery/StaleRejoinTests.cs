@@ -1,7 +1,6 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Recovery.Rejoin;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Monitoring;
 

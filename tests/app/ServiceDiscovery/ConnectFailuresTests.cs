@@ -1,5 +1,5 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.Publishing;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Ham4Db.Functions.Tests.ServiceDiscovery;

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ServiceDiscovery;
+using Ham4Db.Functions.Publishing;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Configuration;
 using Ham4Db.Topologies;

@@ -1,5 +1,5 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Routing.PgBouncer;
+using Ham4Db.Functions.Publishing;
 using Ham4Db.Functions.Tests.Configuration;
 
 namespace Ham4Db.Functions.Tests.ServiceDiscovery;

@@ -1,8 +1,7 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Instrumentation;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Publishing;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 
 namespace Ham4Db.Functions.Tests.Telemetry;

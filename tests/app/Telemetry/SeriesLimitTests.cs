@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
-using Ham4Db.Functions.Instrumentation;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Publishing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;

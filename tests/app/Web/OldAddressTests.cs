@@ -1,4 +1,4 @@
-using Ham4Db.Functions.Api.Web;
+using Ham4Db.Functions.Api;
 
 namespace Ham4Db.Functions.Tests.Web;
 

@@ -1,8 +1,7 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
 using Microsoft.AspNetCore.Http;

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.Events;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
-using Ham4Db.Functions.Webhooks.Bodies;
 
 namespace Ham4Db.Functions.Tests.Webhooks;
 

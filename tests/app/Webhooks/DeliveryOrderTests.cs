@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.Events;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
-using Ham4Db.Functions.Webhooks.Delivery;
 
 namespace Ham4Db.Functions.Tests.Webhooks;
 

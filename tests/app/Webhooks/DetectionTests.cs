@@ -1,12 +1,10 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Events;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Webhooks.Fixtures;
-using Ham4Db.Functions.Webhooks.Delivery;
 using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Tests.Webhooks;

@@ -1,7 +1,6 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Publishing;
-using Ham4Db.Functions.Webhooks.Delivery;
-using Ham4Db.Functions.Webhooks.Events;
+using Ham4Db.Functions.Events;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Functions.Tests.Webhooks;
 

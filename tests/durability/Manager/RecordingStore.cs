@@ -1,9 +1,6 @@
 using System.Text.Json.Nodes;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.State.Publishing;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Durability.Tests.Manager;

@@ -1,6 +1,6 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Durability.Tests.Manager;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Durability.Tests.Support;

@@ -1,8 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Durability.Tests.Support;

@@ -2,9 +2,8 @@ using System.Diagnostics;
 using System.Text.Json;
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Durability.Tests.Support;

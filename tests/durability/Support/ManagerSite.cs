@@ -1,8 +1,7 @@
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.State.Managers;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Storage;
 using Ham4Db.Topologies;
 

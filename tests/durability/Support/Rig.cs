@@ -3,10 +3,8 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Durability.Tests.Manager;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Publishing;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using ServerFlavor = Ham4Db.Topologies.ServerFlavor;
 

@@ -1,10 +1,8 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using Microsoft.DurableTask.Entities;
 

@@ -1,10 +1,9 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.Retention;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
+using Ham4Db.Functions.Work;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.EndToEnd.Tests.Support;

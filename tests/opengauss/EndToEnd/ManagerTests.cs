@@ -1,8 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies.OpenGauss;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
-using Ham4Db.Functions.Common;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,7 +1,7 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 
 namespace Ham4Db.Engines.OpenGauss.Tests.EndToEnd;

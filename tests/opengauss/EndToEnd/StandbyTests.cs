@@ -2,8 +2,8 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Engines.OpenGauss.Tests.Support;
-using Ham4Db.Functions.Recovery.Repair;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Engines.OpenGauss.Tests.EndToEnd;
 

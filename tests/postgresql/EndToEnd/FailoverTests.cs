@@ -2,7 +2,7 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Engines.PostgreSql.Tests.Support;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 

@@ -1,5 +1,5 @@
 using Ham4Db.Engines.PostgreSql.Tests.Support;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies.PostgreSql;
 
 namespace Ham4Db.Engines.PostgreSql.Tests.EndToEnd;

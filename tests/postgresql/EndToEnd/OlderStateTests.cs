@@ -1,10 +1,9 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Engines.PostgreSql.Tests.Support;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.DurableTask;

@@ -3,13 +3,14 @@ using System.Net;
 using System.Text.Json;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.PostgreSql.Tests.Support;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Recovery.Rejoin;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 using Microsoft.Extensions.DependencyInjection;
 using AgentAction = Ham4Db.Agent.Protocol.Action;
+using OperationStatus = Ham4Db.Agent.Protocol.OperationStatus;
 
 namespace Ham4Db.Engines.PostgreSql.Tests.EndToEnd;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Ham4Db.Engines.PostgreSql.Tests.Support;
-using Ham4Db.Functions.History;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 

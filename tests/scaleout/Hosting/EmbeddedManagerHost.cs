@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Hosting;
+using Ham4Db.Functions.Records;
 using Microsoft.Extensions.Hosting;
 
 namespace Ham4Db.ScaleOut.Tests.Hosting;

@@ -1,9 +1,9 @@
 using System.Text.Json;
-using Ham4Db.Functions.Common;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Hosting;
-using Ham4Db.Functions.Managers.Leases;
 using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Records;
 using Ham4Db.Runtime.Worker.Builder;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;

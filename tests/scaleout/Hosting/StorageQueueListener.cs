@@ -1,8 +1,8 @@
 using Azure;
 using Azure.Storage.Queues;
 using Azure.Storage.Queues.Models;
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.Monitoring.Shards;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Monitoring;
 using Microsoft.DurableTask.Client;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Simulator.Agents;
 using Ham4Db.Simulator.Engines;
 using Ham4Db.Simulator.Scenarios;

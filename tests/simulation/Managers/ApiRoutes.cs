@@ -1,8 +1,6 @@
 using System.Net;
 using System.Reflection;
 using Ham4Db.Functions.Api;
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.V2.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;

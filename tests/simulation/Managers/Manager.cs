@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text;
-using Ham4Db.Functions.Instrumentation;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Persistence;
 using Ham4Db.Storage;

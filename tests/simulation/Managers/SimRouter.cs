@@ -1,6 +1,6 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Routing;
+using Ham4Db.Functions.Publishing;
 using Ham4Db.Simulator.Servers;
 
 namespace Ham4Db.Simulator.Managers;

@@ -2,14 +2,9 @@ using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Operations;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Retention;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.History;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.State.Publishing;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
+using Ham4Db.Functions.Work;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,10 +1,8 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Legacy;
-using Ham4Db.Functions.Api.V2.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Refusals, as the face that was asked tells them. Clients of the older interfaces know the word Unauthorized for both kinds.</summary>
 internal static class AccessAnswer

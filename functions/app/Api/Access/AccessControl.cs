@@ -1,11 +1,9 @@
-using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Finds out who makes a request, and lets it through only if they may.</summary>
 internal sealed class AccessControl(Authenticators authenticators, ClusterLimits limits, Ham4DbOptions options)

@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.Configuration;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What a request needs.</summary>
 /// <param name="Role">The role.</param>

@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.Configuration;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A line of <see cref="AccessTable"/>.</summary>
 /// <param name="Path">Beginning of the paths that it is about, by whole segments, as they are in the route.</param>

@@ -1,8 +1,7 @@
-using Ham4Db.Functions.Api.Legacy;
-using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.Configuration;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>
 /// Which role each endpoint needs: the first matching line decides, and a request that matches no line is refused. A path of the older interfaces changes

@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.Configuration;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What came of a request's credentials.</summary>
 /// <param name="Identity">Who it is; null where the credentials are refused.</param>

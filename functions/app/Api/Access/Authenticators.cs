@@ -1,8 +1,7 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The ways to say who one is that the configuration accepts.</summary>
 internal sealed class Authenticators

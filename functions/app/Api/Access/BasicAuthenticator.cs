@@ -1,8 +1,7 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A user name and a password: one user who may do everything, with the method <c>multi</c> one who may read, and one for agents.</summary>
 internal sealed class BasicAuthenticator : IAuthenticator

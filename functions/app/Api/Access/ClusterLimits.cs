@@ -1,13 +1,10 @@
-using Ham4Db.Functions.Api.Legacy;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Configuration.Access;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Decides for callers whose role holds on some clusters only: every cluster and instance that the path names must be of one of these, and it must name one.</summary>
 internal sealed class ClusterLimits(FleetLookup lookup, FleetStore store)

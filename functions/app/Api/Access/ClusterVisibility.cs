@@ -1,8 +1,7 @@
-using Ham4Db.Functions.Configuration.Access;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Configuration;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What a caller may see where an answer is about many clusters.</summary>
 internal static class ClusterVisibility

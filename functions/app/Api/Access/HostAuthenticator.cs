@@ -1,11 +1,8 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
-using Ham4Db.Functions.Setup;
-using Ham4Db.Functions.State.Agents;
-using Ham4Db.Functions.State.Setup;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The tokens of joined hosts. Each is good only for reports about its own host.</summary>
 internal sealed class HostAuthenticator(Ham4DbOptions options) : IAuthenticator

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>One way to say who one is.</summary>
 internal interface IAuthenticator

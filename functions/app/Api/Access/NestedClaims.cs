@@ -2,7 +2,7 @@ using System.Security.Claims;
 using System.Text.Json;
 using Microsoft.IdentityModel.JsonWebTokens;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Reads a claim by its name, or by a path with dots such as Keycloak's <c>realm_access.roles</c>.</summary>
 internal static class NestedClaims

@@ -1,12 +1,11 @@
 using System.Security.Claims;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
 using Microsoft.AspNetCore.Http;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Bearer tokens of Entra ID or another OpenID provider, which are signed with its keys.</summary>
 internal sealed class OidcAuthenticator(Ham4DbOptions options, RoleMap roles, OidcKeys keys) : IAuthenticator

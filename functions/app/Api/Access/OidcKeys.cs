@@ -2,7 +2,7 @@ using Ham4Db.Functions.Configuration;
 using Microsoft.IdentityModel.Protocols;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Issuer and keys of the OpenID provider. They are read again each hour, and at once for a key that is not known, but not for every request that names one.</summary>
 /// <remarks>

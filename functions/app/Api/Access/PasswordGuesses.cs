@@ -1,6 +1,6 @@
 using System.Threading.RateLimiting;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Bounds how often wrong passwords of a user may be tried from an address: thirty at once, then one each two seconds. While none is left, the right one is refused too.</summary>
 internal sealed class PasswordGuesses

@@ -1,9 +1,8 @@
 using System.Net;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A proxy before the service has authenticated the user and names them in a header. Whoever is not a listed proxy is not believed.</summary>
 internal sealed class ProxyAuthenticator(Ham4DbOptions options, RoleMap roles) : IAuthenticator

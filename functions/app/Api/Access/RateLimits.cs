@@ -1,13 +1,12 @@
 using System.Net;
 using System.Threading.RateLimiting;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.RateLimiting;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>How often one caller may ask: by name where they said who they are, by address otherwise.</summary>
 internal static class RateLimits

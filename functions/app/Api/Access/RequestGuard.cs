@@ -1,9 +1,8 @@
-using Ham4Db.Functions.Api.Legacy;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using KestrelServerOptions = Microsoft.AspNetCore.Server.Kestrel.Core.KestrelServerOptions;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What holds for every request and answer: how large its parts may be, and what browsers may do with an answer. docs/api.md states the sizes.</summary>
 internal static class RequestGuard

@@ -1,8 +1,7 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.Access;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Bearer tokens that stand in the configuration.</summary>
 internal sealed class TokenAuthenticator(Ham4DbOptions options, RoleMap roles) : IAuthenticator

@@ -1,10 +1,9 @@
 using Ham4Db.Agents;
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.State.Agents;
+using Ham4Db.Functions.Fleet;
 
-namespace Ham4Db.Functions.Api.Agents;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Checks a cluster's agents. A failover can work without them, so a problem is a warning.</summary>
 internal sealed class AgentChecks(

@@ -1,13 +1,10 @@
 using Ham4Db.Agents;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Agents;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Storage;
 
-namespace Ham4Db.Functions.Api.Agents;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Finds the name under which an agent's server is monitored. Discovery proves by the server's identity that an address has that name.</summary>
 internal sealed class AgentMatching(FleetReader reader, FleetStore store)

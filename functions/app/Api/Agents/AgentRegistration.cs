@@ -1,15 +1,11 @@
 using System.Net;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Agents;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.Agents;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Takes heartbeats in: checks them, keeps what they say, and makes the instance beside the agent known.</summary>
 internal sealed class AgentRegistration(

@@ -1,21 +1,13 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Sites;
-using Ham4Db.Functions.Agents;
+using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Recovery.Failover;
-using Ham4Db.Functions.Recovery.Fencing;
-using Ham4Db.Functions.Routing;
-using Ham4Db.Functions.State.Agents;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Publishing;
 using Ham4Db.Storage;
 
-namespace Ham4Db.Functions.Api.Agents;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Decides whether this manager renews a primary's write lease, and names the replicas that can renew it too.</summary>
 internal sealed class WriteLeases(

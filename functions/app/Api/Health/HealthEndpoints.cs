@@ -1,11 +1,11 @@
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Storage;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.Health;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What load balancers and orchestrators of containers ask. They have no credentials, and learn no more than one word.</summary>
 internal sealed class HealthEndpoints(FleetStore store, TimeProvider time)

@@ -1,10 +1,10 @@
-using Ham4Db.Functions.Instrumentation;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Publishing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.Health;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What is measured, in Prometheus' text format.</summary>
 internal sealed class MetricsEndpoint(ServiceMetrics metrics, FleetGauges gauges, TimeProvider time)

@@ -1,7 +1,6 @@
-using Ham4Db.Functions.Api.Legacy.Calls;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Paths that Ham4DB has and orchestrator has not, or has under another name. A cluster's id before an instance is not needed to find it.</summary>
 internal sealed class Ham4DbRoutes(

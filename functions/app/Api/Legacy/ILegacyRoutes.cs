@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The paths of one concern below <c>/api</c>.</summary>
 internal interface ILegacyRoutes

@@ -1,7 +1,6 @@
-using Ham4Db.Functions.Api.V2.Http;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.Legacy;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>An answer of the older interfaces.</summary>
 /// <param name="Status">HTTP status.</param>

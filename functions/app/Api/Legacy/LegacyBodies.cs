@@ -1,9 +1,8 @@
 using System.Buffers;
 using System.Text.Json;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.Legacy;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Answers that many ask for, each made once for all who ask.</summary>
 internal sealed class LegacyBodies(FleetModel model)

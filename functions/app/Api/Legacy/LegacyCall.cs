@@ -1,8 +1,8 @@
 using System.Globalization;
-using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.Legacy;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>One call of the older interfaces: what its path and query say.</summary>
 internal sealed class LegacyCall(HttpContext http)

@@ -1,11 +1,10 @@
-using Ham4Db.Functions.Api.Legacy.Calls;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.Legacy;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The older interfaces: orchestrator's paths and JSON, the form with the engine's name included.</summary>
 internal sealed class LegacyEndpoints(

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The answer to a change, and to everything that failed.</summary>
 /// <param name="Code"><c>OK</c> or <c>ERROR</c>.</param>

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>One path of the older interfaces.</summary>
 /// <param name="Path">Path below <c>/api/</c>; every path also exists with the engine's name before it.</param>

@@ -1,6 +1,6 @@
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Paths about parts that there are none of here. They say so, and what takes their place, instead of leaving a script with a path that is not found.</summary>
 internal sealed class UnsupportedRoutes : ILegacyRoutes

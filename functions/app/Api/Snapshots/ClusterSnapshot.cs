@@ -1,9 +1,8 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
 
-namespace Ham4Db.Functions.Api.Snapshots;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A cluster as analysis and planning know it.</summary>
 internal sealed record ClusterSnapshot

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Snapshots;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What analysis and planning know of clusters at one moment, to be looked at elsewhere. There are no credentials in it.</summary>
 internal sealed record FleetSnapshot

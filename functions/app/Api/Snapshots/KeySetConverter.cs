@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Ham4Db.Functions.Api.Snapshots;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Reads sets of addresses, which the serializer only writes.</summary>
 internal sealed class KeySetConverter : JsonConverter<IReadOnlySet<InstanceKey>>

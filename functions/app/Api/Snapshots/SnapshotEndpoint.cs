@@ -1,13 +1,11 @@
-using Ham4Db.Functions.Api.V2;
-using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Decisions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.Snapshots;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Gives what analysis and planning know of all clusters, or of one.</summary>
 internal sealed class SnapshotEndpoint(FleetReader reader, FleetLookup lookup, Ham4DbOptions options, TimeProvider time)

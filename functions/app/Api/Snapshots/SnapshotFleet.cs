@@ -1,11 +1,8 @@
 using System.Text.Json;
-using Ham4Db.Functions.Api.V2;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Work;
 
-namespace Ham4Db.Functions.Api.Snapshots;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Answers of a snapshot what the service answered when it was taken: the same JSON, by the same analysis and planner.</summary>
 internal sealed class SnapshotFleet(FleetSnapshot snapshot)

@@ -1,7 +1,6 @@
 using System.Text.Json;
-using Ham4Db.Functions.Api.V2;
 
-namespace Ham4Db.Functions.Api.Snapshots;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Writes snapshots as text, and reads them.</summary>
 internal static class SnapshotText

@@ -1,8 +1,7 @@
 using System.Text;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Inventory;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.Topology;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Draws a cluster as text: one line for each instance, replicas indented below their source.</summary>
 internal static class TopologyText

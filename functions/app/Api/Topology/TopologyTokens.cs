@@ -1,6 +1,6 @@
-using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.Topology;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What a line of the topology says of an instance.</summary>
 internal static class TopologyTokens

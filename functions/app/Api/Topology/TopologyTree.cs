@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Topology;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The order in which a topology is drawn.</summary>
 internal static class TopologyTree

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The endpoints of one resource of <c>/api/v2</c>.</summary>
 internal interface IEndpointGroup

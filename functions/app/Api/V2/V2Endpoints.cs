@@ -1,10 +1,8 @@
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Api.V2.OpenApi;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2;
+namespace Ham4Db.Functions.Api;
 
 /// <summary><c>/api/v2</c>: resources, typed results, problem details.</summary>
 internal sealed class V2Endpoints(

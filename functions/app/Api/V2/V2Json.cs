@@ -3,9 +3,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.Unicode;
-using Ham4Db.Functions.Api.V2.Http;
 
-namespace Ham4Db.Functions.Api.V2;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>How the second interface writes JSON: camelCase, enums as words.</summary>
 internal static class V2Json

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Web;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Where the pages of orchestrator's and Ham4DB's addresses are here, so that bookmarks and links in old messages still lead somewhere.</summary>
 internal static class OldAddresses

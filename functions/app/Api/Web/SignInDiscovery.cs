@@ -1,8 +1,6 @@
-using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
 
-namespace Ham4Db.Functions.Api.Web;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Finds the provider's endpoints for the web UI.</summary>
 internal sealed class SignInDiscovery(Ham4DbOptions options, OidcKeys provider)

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.Web;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Serves the web page, from the same HTTP function as the API: what protects that protects this.</summary>
 internal sealed class WebEndpoints(WebFiles files, SignInDiscovery discovery)

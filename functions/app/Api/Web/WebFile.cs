@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Web;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A file of the page, in every encoding that was made of it.</summary>
 /// <param name="ContentType">Media type.</param>

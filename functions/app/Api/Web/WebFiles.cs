@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace Ham4Db.Functions.Api.Web;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The files of the built page, which lie in the assembly. There are none where the page was not built before it.</summary>
 internal sealed class WebFiles

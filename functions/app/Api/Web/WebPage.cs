@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 
-namespace Ham4Db.Functions.Api.Web;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The page's document as it is sent: it says where it lies and carries a number that only this answer's styles may have.</summary>
 internal static class WebPage

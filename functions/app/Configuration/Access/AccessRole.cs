@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Configuration.Access;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>What a caller may do; each role but <see cref="Agent"/> may do what those before it may.</summary>
 internal enum AccessRole

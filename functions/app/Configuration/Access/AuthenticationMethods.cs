@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Configuration.Access;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Values of <see cref="Configuration.Ham4DbOptions.AuthenticationMethod"/>.</summary>
 internal static class AuthenticationMethods

@@ -1,7 +1,4 @@
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Setup;
-
-namespace Ham4Db.Functions.Configuration.Access;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Who makes a request, and what they may do.</summary>
 /// <param name="Name">The name for the audit log; empty without authentication.</param>

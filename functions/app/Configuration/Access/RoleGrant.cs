@@ -1,8 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
-using Ham4Db.Functions.State.Clusters;
 
-namespace Ham4Db.Functions.Configuration.Access;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>A role that somebody has.</summary>
 /// <param name="Role">The role.</param>

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Configuration.Access;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Who has which roles, as <see cref="Configuration.Ham4DbOptions.AccessRoles"/> says.</summary>
 internal sealed class RoleMap

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Ham4Db.Functions.Configuration.Access;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>A secret of which only the hash is kept; it is compared in a time that tells nothing of it.</summary>
 internal sealed class SecretHash

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Ham4Db.Engines.Shared.Tls;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 
-namespace Ham4Db.Functions.Configuration.Access;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>TLS of the service itself, where no platform has it.</summary>
 public static class ServerTls

@@ -1,7 +1,7 @@
 using System.Net;
 using Ham4Db.Core.Ports;
 
-namespace Ham4Db.Functions.Configuration.Hosts;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>
 /// Decides which hosts may be connected to. A name is judged by the addresses that it leads to, and the caller connects to just those,

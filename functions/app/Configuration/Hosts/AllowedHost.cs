@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 
-namespace Ham4Db.Functions.Configuration.Hosts;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>One item of <see cref="Ham4DbOptions.DiscoveryAllowedHosts"/>: what it allows by name, by address and by port.</summary>
 internal sealed partial class AllowedHost

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Ham4Db.Functions.Configuration.Hosts;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Addresses that no database has and that a host name chosen by somebody else must not lead us to, whatever the allow-list says.</summary>
 internal static class ForbiddenAddresses

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Ham4Db.Functions.Configuration.Hosts;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Filters that choose instances, such as <see cref="Ham4DbOptions.DiscoveryIgnoreHostnameFilters"/>: an address equals the host, anything else is a pattern that is searched in <c>host:port</c>.</summary>
 public static class HostFilters

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Ham4Db.Engines.Shared.Tls;
 
-namespace Ham4Db.Functions.Configuration.Joining;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>The CA that <c>ham4db init</c> creates or is given, and that every manager holds.</summary>
 internal sealed class Authority

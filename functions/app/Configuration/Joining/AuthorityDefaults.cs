@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Configuration.Joining;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Supplies the TLS settings that a manager with <see cref="Ham4DbOptions.AuthorityFolder"/> leaves empty.</summary>
 internal static class AuthorityDefaults

@@ -1,6 +1,6 @@
 using Ham4Db.Core.Ports;
 
-namespace Ham4Db.Functions.Configuration.Joining;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>
 /// Ham4Db's accounts in one cluster. A rotation alternates between two sets of names, so that the old passwords work

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Ham4Db.Engines.Shared.Tls;
 
-namespace Ham4Db.Functions.Configuration.Joining;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>The permission to join. It is signed and not stored, so every manager accepts it.</summary>
 /// <param name="IsForManager">It admits a manager, which receives the CA's key. Otherwise it admits hosts and routers.</param>

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
-namespace Ham4Db.Functions.Configuration.Joining;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Keeps the certificate that a manager issues to itself.</summary>
 internal static class ManagerCertificate

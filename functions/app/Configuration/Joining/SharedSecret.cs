@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Ham4Db.Functions.Configuration.Joining;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>The key that all managers share. It never enters the store, so a copy of the store reveals no password.</summary>
 internal sealed class SharedSecret

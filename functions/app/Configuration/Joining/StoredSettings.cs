@@ -1,9 +1,8 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.Functions.State.Setup;
 
-namespace Ham4Db.Functions.Configuration.Joining;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>What the setup commands have stored in place of a configuration file, as last read from the store.</summary>
 internal sealed class StoredSettings

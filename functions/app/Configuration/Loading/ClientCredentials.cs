@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>User and password of the section <c>[client]</c> of a my.cnf file, as MySQL's own clients read them.</summary>
 /// <param name="User">User; empty where the file has none.</param>

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>One key as a source gives it.</summary>
 /// <param name="Key">The key as it is written there.</param>

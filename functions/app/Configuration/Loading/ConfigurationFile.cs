@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Reads the keys of a JSON file with their lines. Comments and trailing commas are allowed.</summary>
 internal static class ConfigurationFile

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Gathers remarks while options are loaded, so that all errors are told at once.</summary>
 internal sealed class ConfigurationReport

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Reads the keys of the section <c>Ham4Db</c> of app settings and environment (<c>Ham4Db__InstancePollSeconds</c>).</summary>
 internal static class ConfigurationSettings

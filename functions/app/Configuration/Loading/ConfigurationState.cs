@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>The configuration of this process: where it came from, what was said of it, and how to read it again.</summary>
 public sealed class ConfigurationState

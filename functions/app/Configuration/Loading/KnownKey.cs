@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>A key that is understood but not in force.</summary>
 /// <param name="Reason">Why it has no effect, as the end of a sentence.</param>

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Keys of Ham4DB and orchestrator that are understood but not in force, each with the reason. Whose absence somebody could rely on without noticing is told as a warning.</summary>
 public static class KnownKeys

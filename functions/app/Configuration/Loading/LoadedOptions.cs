@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Options that are complete and checked.</summary>
 /// <param name="Options">The options.</param>

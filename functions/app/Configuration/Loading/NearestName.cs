@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Finds the name that somebody who mistyped probably meant.</summary>
 internal static class NearestName

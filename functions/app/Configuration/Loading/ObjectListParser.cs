@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Makes a list of records, such as <see cref="Ham4DbOptions.Webhooks"/>, from JSON. What is wrong is named by its place, never by its value.</summary>
 /// <typeparam name="T">An item.</typeparam>

@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Text.Json;
 using Ham4Db.Core.Planning;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>A key in force: the property of <see cref="Ham4DbOptions"/> that holds it, and what its value may be.</summary>
 internal sealed class OptionKey

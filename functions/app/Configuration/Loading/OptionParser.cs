@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Ham4Db.Core.Planning;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Makes the value of a key from what a source gives. Numbers, switches, lists and maps may also be given as one text, as settings do.</summary>
 internal sealed class OptionParser(VariableExpansion variables)

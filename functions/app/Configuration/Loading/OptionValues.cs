@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>The values that the sources give, with the place of each. A later source is stronger.</summary>
 internal sealed class OptionValues

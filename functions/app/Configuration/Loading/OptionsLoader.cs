@@ -1,8 +1,7 @@
 using System.Text.Json;
-using Ham4Db.Functions.Configuration.Validation;
 using Microsoft.Extensions.Configuration;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Makes the options from configuration files, app settings and environment, in this order of increasing strength.</summary>
 /// <param name="environment">Reads an environment variable; null for one that is not set.</param>

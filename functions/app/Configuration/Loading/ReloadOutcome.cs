@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>What a reload of the configuration did.</summary>
 /// <param name="InForce">Keys whose new values are in force.</param>

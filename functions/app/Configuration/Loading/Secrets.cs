@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Lists the configured secrets, so that they can be removed from the output of other programs.</summary>
 internal static partial class Secrets

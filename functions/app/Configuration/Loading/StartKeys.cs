@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Keys that are read once, when the process starts: where it listens and keeps its data, who may call it, whom it may reach, and how it talks to servers.</summary>
 internal static class StartKeys

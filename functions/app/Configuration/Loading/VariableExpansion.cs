@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Ham4Db.Functions.Configuration.Loading;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Replaces <c>${NAME}</c> by the environment variable; <c>$${NAME}</c> stands for the text <c>${NAME}</c>.</summary>
 internal sealed partial class VariableExpansion(Func<string, string?> environment)

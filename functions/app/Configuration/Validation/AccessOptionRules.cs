@@ -1,8 +1,6 @@
 using System.Net;
-using Ham4Db.Functions.Configuration.Access;
-using Ham4Db.Functions.Configuration.Loading;
 
-namespace Ham4Db.Functions.Configuration.Validation;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>What holds between the keys about who may do what.</summary>
 internal sealed class AccessOptionRules(

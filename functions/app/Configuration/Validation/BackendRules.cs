@@ -1,7 +1,6 @@
-using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Storage;
 
-namespace Ham4Db.Functions.Configuration.Validation;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Finds where tables are kept when only the keys of Ham4DB and orchestrator say it.</summary>
 /// <param name="values">What is set.</param>

@@ -1,6 +1,4 @@
-using Ham4Db.Functions.Configuration.Loading;
-
-namespace Ham4Db.Functions.Configuration.Validation;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Checks the settings of hooks and key-value stores.</summary>
 internal sealed class IntegrationRules(OptionValues values, ConfigurationReport report)

@@ -1,12 +1,8 @@
 using System.Security.Cryptography;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Configuration.Access;
-using Ham4Db.Functions.Configuration.Hosts;
-using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.Configuration.Loading;
 using Ham4Db.Storage;
 
-namespace Ham4Db.Functions.Configuration.Validation;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>What holds between keys and about files: checks it, and derives the values that depend on others.</summary>
 internal sealed class OptionRules(

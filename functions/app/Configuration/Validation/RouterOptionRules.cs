@@ -1,7 +1,6 @@
 using System.Net;
-using Ham4Db.Functions.Configuration.Loading;
 
-namespace Ham4Db.Functions.Configuration.Validation;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>Validates the settings of routers.</summary>
 internal sealed class RouterOptionRules(OptionValues values, ConfigurationReport report)

@@ -1,10 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Ham4Db.Functions.Configuration.Hosts;
-using Ham4Db.Functions.Configuration.Loading;
-using Ham4Db.Functions.State.Publishing;
 
-namespace Ham4Db.Functions.Configuration.Validation;
+namespace Ham4Db.Functions.Configuration;
 
 /// <summary>What holds for the items of <see cref="Ham4DbOptions.Webhooks"/>.</summary>
 internal sealed partial class WebhookOptionRules(string workingFolder, OptionValues values, ConfigurationReport report)

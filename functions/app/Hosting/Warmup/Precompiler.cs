@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace Ham4Db.Functions.Hosting.Warmup;
+namespace Ham4Db.Functions.Hosting;
 
 /// <summary>Has the runtime compile methods without running them.</summary>
 internal static class Precompiler

@@ -1,21 +1,16 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Engines.MySql;
 using Ham4Db.Engines.PostgreSql;
-using Ham4Db.Functions.Api.Legacy;
-using Ham4Db.Functions.Api.Legacy.Calls;
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Clusters;
+using Ham4Db.Functions.Api;
+using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Recovery;
-using Ham4Db.Functions.Recovery.Failover;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.DurableTask.Converters;
 using Microsoft.Extensions.Hosting;
 
-namespace Ham4Db.Functions.Hosting.Warmup;
+namespace Ham4Db.Functions.Hosting;
 
 /// <summary>
 /// A failover runs code that has never run in this process, and would spend most of its time on loading and compiling it.
@@ -34,28 +29,24 @@ public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider t
         typeof(MySqlEngine),
         typeof(PostgreSqlEngine),
     ];
-    private static readonly string[] Folders =
+    private static readonly string[] Namespaces =
     [
-        "Recovery",
-        "Sessions",
-        "History",
-        "Triggers",
-        "Fences",
-        "Probing",
-        "Routing",
+        "Changes",
         "Monitoring",
-        "Clusters",
+        "Publishing",
+        "Decisions",
+        "Fleet",
         "Planning",
-        "Inventory",
         "Engines",
-        "Store",
-        "Services",
     ];
     private static readonly Type[] Callers =
     [
         typeof(RecoveryCalls),
         typeof(CallTargets),
-        typeof(FleetLookup),
+        typeof(Recoveries),
+        typeof(RecoveryHistory),
+        typeof(Naming),
+        typeof(Audit),
         typeof(RecoveryMapper),
         typeof(AnalysisMapper),
     ];
@@ -130,7 +121,7 @@ public sealed partial class RecoveryWarmup(Ham4DbOptions options, TimeProvider t
     }
 
     private static bool IsNeeded(Type type) =>
-        type.Namespace?.Split('.').Any(Folders.Contains) == true || Callers.Contains(type.DeclaringType ?? type);
+        type.Namespace?.Split('.').Any(Namespaces.Contains) == true || Callers.Contains(type.DeclaringType ?? type);
 
     [LoggerMessage(
         1013,

@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Text.Json.Serialization;
 
-namespace Ham4Db.Functions.Hosting.Warmup;
+namespace Ham4Db.Functions.Hosting;
 
 /// <summary>Makes values of records in which no part is missing, so that a serializer meets every type in them.</summary>
 internal static class Samples

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
-using Ham4Db.Functions.State.History;
 
-namespace Ham4Db.Functions.Monitoring.Measurements;
+namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>
 /// Lag and probes of the last hour, for the instances that this process probes, in its memory only: 2.9 KB for each instance that was probed within the hour.

@@ -1,6 +1,4 @@
-using Ham4Db.Functions.State.History;
-
-namespace Ham4Db.Functions.Monitoring.Measurements;
+namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>Spans of one instance, the oldest of which gives its place to the newest: eight bytes each, however often it is probed.</summary>
 /// <param name="spans">How many are kept.</param>

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Monitoring.Measurements;
+namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>How long a full probe took.</summary>
 /// <param name="At">When it ended (UTC).</param>

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Ham4Db.Functions.Configuration;
 
-namespace Ham4Db.Functions.Monitoring.Measurements;
+namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>Measurements of the probes of this process, for as long as <see cref="Ham4DbOptions.DiscoveryCollectionRetentionSeconds"/> says.</summary>
 public sealed class ProbeMeasurements(Ham4DbOptions options, TimeProvider time)

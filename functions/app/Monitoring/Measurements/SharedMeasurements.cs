@@ -1,8 +1,7 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.History;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 
-namespace Ham4Db.Functions.Monitoring.Measurements;
+namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>
 /// Gives every process the measurements of an instance. The monitor stores them on request only, so that charts that

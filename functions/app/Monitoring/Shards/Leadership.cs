@@ -1,9 +1,6 @@
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.State.Managers;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 
-namespace Ham4Db.Functions.Monitoring.Shards;
+namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>
 /// Which of the managers that share a store does what is to be done once: tell webhooks, publish primaries, keep the store in order. It is the one that probes the first shard, so

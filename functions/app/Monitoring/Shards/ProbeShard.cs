@@ -1,8 +1,7 @@
 using System.Text.Json;
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 
-namespace Ham4Db.Functions.Monitoring.Shards;
+namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>
 /// Probes a shard of a fleet that is split over processes. It runs as long as its process has the shard, so that a host that adds instances by the length of the queue, of which

@@ -1,11 +1,8 @@
 using System.Collections.Concurrent;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.State.Managers;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Microsoft.Extensions.Hosting;
 
-namespace Ham4Db.Functions.Monitoring.Shards;
+namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>The shards that this process probes.</summary>
 public sealed class ShardCoordinator(

@@ -1,8 +1,6 @@
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.State.Managers;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 
-namespace Ham4Db.Functions.Monitoring.Shards;
+namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>
 /// A shard while this process has it: a round of probes each second, and a heartbeat. Probing continues while the store is down, because no other manager can take the shard then;

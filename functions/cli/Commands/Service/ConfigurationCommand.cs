@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
-using Ham4Db.Functions.Api.V2;
+using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Cli.Commands;

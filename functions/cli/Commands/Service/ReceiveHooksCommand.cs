@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Ham4Db.Cli.Hosting;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ProcessHooks.Receiver;
+using Ham4Db.Functions.Events;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -3,7 +3,7 @@ using System.Text.Json;
 using Ham4Db.Cli.Commands.Setup;
 using Ham4Db.Cli.Hosting;
 using Ham4Db.Cli.Rendering;
-using Ham4Db.Functions.Configuration.Loading;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Cli.Commands;

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Ham4Db.Cli.Hosting;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 

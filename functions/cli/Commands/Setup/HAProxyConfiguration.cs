@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Ham4Db.Engines.Shared.Tls;
-using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Api;
 
 namespace Ham4Db.Cli.Commands.Setup;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Ham4Db.Cli.Client;
-using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Cli.Commands.Setup;
 

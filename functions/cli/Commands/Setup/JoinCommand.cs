@@ -3,8 +3,8 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Ham4Db.Cli.Client;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.Api;
+using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Cli.Commands.Setup;
 

@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Ham4Db.Cli.Client;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Functions.Configuration.Joining;
+using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Cli.Commands.Setup;
 

@@ -7,7 +7,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Ham4Db.Cli.Client;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Functions.Api.V2.Contracts;
+using Ham4Db.Functions.Api;
 
 namespace Ham4Db.Cli.Commands.Setup;
 

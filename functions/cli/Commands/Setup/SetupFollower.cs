@@ -2,8 +2,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.State.Setup;
+using Ham4Db.Functions.Api;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Cli.Commands.Setup;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using Ham4Db.Cli.Client;
 using Ham4Db.Engines.Shared.Joining;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.State.Setup;
+using Ham4Db.Functions.Api;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Cli.Commands.Setup;
 

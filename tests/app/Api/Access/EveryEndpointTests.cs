@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.Api;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.AspNetCore.Routing;
 

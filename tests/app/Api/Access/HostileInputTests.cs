@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
-using Ham4Db.Functions.Api.Access;
+using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.AspNetCore.Routing;
 

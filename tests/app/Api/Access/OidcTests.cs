@@ -1,8 +1,7 @@
 using System.Net;
 using System.Text;
-using Ham4Db.Functions.Api.Access;
+using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
 using System.Net;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Monitoring;
 

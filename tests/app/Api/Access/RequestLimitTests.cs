@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Net;
-using Ham4Db.Functions.Api.Access;
+using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 
 namespace Ham4Db.Functions.Tests.Api.Access;

@@ -1,9 +1,8 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Retention;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
+using Ham4Db.Functions.Work;
 using Microsoft.DurableTask.Client;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

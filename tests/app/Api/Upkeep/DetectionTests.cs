@@ -1,9 +1,7 @@
 using System.Text.Json;
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.History;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 

@@ -1,8 +1,8 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Retention;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
+using Ham4Db.Functions.Work;
 using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Tests.Api.Upkeep;

@@ -2,10 +2,9 @@ using System.Net;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Routing;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Publishing;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 
 namespace Ham4Db.Functions.Tests.Api.Upkeep;

@@ -1,5 +1,5 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Monitoring.Measurements;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.Extensions.Time.Testing;

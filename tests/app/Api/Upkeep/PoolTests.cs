@@ -1,4 +1,4 @@
-using Ham4Db.Functions.State.Inventory;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Configuration;
 using Ham4Db.Functions.Tests.Fakes;

@@ -1,10 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using Ham4Db.Functions.Api.V2.Events;
+using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.History;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Access;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Storage;

@@ -1,8 +1,8 @@
 using System.Net;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Retention;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Api;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Tests.Api.Fixtures;
+using Ham4Db.Functions.Work;
 
 namespace Ham4Db.Functions.Tests.Api.V2;
 

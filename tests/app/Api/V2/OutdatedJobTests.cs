@@ -1,7 +1,7 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Jobs;
-using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
+using Ham4Db.Functions.Work;
 using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Tests.Api.V2;

@@ -2,11 +2,10 @@ using System.Net;
 using System.Text.Json;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
+using Ham4Db.Functions.Work;
 using Microsoft.DurableTask.Client;
 
 namespace Ham4Db.Functions.Tests.Api.V2;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Model;
-using Ham4Db.Functions.Api.Snapshots;
+using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 

@@ -1,8 +1,7 @@
 using System.Net;
-using Ham4Db.Functions.Common;
-using Ham4Db.Functions.Monitoring.Measurements;
-using Ham4Db.Functions.State.Publishing;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Publishing;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.DurableTask;

@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Managers.Leases;
-using Ham4Db.Functions.State.Managers;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Fakes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

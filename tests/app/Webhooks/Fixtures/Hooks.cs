@@ -1,5 +1,5 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Publishing;
+using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Functions.Tests.Webhooks.Fixtures;
 

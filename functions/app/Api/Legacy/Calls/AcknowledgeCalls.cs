@@ -1,9 +1,7 @@
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Recovery;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls that acknowledge recoveries, which ends the block on further automatic ones.</summary>
 internal sealed class AcknowledgeCalls(

@@ -1,11 +1,8 @@
 using System.Globalization;
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Api.Agents;
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.State.Agents;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Fleet;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls of agents and about them.</summary>
 internal sealed class AgentCalls(AgentRegistration registration, AgentDirectory directory, TimeProvider time)

@@ -1,7 +1,6 @@
-using Ham4Db.Functions.Api.Legacy.Json;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls about what is wrong.</summary>
 internal sealed class AnalysisCalls(CallTargets targets, LegacyBodies bodies) : ILegacyRoutes

@@ -1,9 +1,7 @@
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.Store;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Fleet;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls that tell something small of every instance.</summary>
 internal sealed class BulkCalls(FleetStore store, TimeProvider time) : ILegacyRoutes

@@ -1,7 +1,6 @@
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Clusters;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Finds what the path of a call means.</summary>
 internal sealed class CallTargets(FleetLookup lookup, FleetReader reader)

@@ -1,9 +1,8 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
-using Ham4Db.Functions.Services;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls about the configuration of this process.</summary>
 internal sealed class ConfigurationCalls(ConfigurationState configuration, Audit audit) : ILegacyRoutes

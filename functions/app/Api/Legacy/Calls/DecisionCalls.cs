@@ -1,9 +1,8 @@
-using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Services;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls that decide about instances and about recoveries as such.</summary>
 internal sealed class DecisionCalls(CallTargets targets, OperatorDecisions decisions, Ham4DbOptions options)

@@ -1,10 +1,9 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Services;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls about what was found and when.</summary>
 internal sealed class DetectionCalls(DetectionHistory detections, Ham4DbOptions options, TimeProvider time)

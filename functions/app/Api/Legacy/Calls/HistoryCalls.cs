@@ -1,10 +1,8 @@
-using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Recovery;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls about what happened.</summary>
 internal sealed class HistoryCalls(

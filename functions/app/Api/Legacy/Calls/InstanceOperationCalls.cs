@@ -1,9 +1,9 @@
 using System.Globalization;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Services;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls that operate on a single instance.</summary>
 internal sealed class InstanceOperationCalls(

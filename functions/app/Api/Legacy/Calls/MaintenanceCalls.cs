@@ -1,9 +1,8 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Services;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls about instances that somebody works on.</summary>
 internal sealed class MaintenanceCalls(CallTargets targets, Maintenance maintenance, TimeProvider time) : ILegacyRoutes

@@ -1,12 +1,9 @@
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Monitoring.Shards;
-using Ham4Db.Functions.State.Managers;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Monitoring;
 using Microsoft.AspNetCore.Http;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>
 /// Calls by which load balancers, scripts and orchestrator's client find the leader. Here every manager answers and acts, so that nobody has to; but whoever wants one gets one.

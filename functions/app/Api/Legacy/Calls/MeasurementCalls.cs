@@ -1,9 +1,8 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Monitoring.Measurements;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Monitoring;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls about how long probes take. They tell of the process that answers, so of the probes where it is the one that probes.</summary>
 internal sealed class MeasurementCalls(ProbeMeasurements measurements) : ILegacyRoutes

@@ -1,10 +1,8 @@
 using Ham4Db.Core.Operations;
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Operations;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Work;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Runs an operation for a call of the older interfaces and words its end.</summary>
 internal sealed class OperationCalls(CallTargets targets, FleetLookup lookup, TopologyOperations operations)

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>How an operation on a single instance is called by the older interfaces.</summary>
 /// <param name="Path">First segment of its path; the older word stands for the newer one as well.</param>

@@ -1,8 +1,7 @@
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Services;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls about pools of instances, and about those that tools should look at.</summary>
 internal sealed class PoolCalls(CallTargets targets, Pools pools) : ILegacyRoutes

@@ -1,10 +1,8 @@
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.PseudoGtid;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Operations;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls that work with Pseudo-GTID entries.</summary>
 internal sealed class PseudoGtidCalls(

@@ -1,10 +1,9 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls that write down what is known now: topologies for the history, primaries for those who look them up.</summary>
 internal sealed class PublishingCalls(

@@ -1,9 +1,7 @@
 using System.Globalization;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Chooses recoveries by what the path of a call means.</summary>
 internal sealed class RecoveryScope(FleetLookup lookup)

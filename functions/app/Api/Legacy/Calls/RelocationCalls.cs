@@ -1,10 +1,8 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Operations;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls that move replicas about, and that tell whether they could be moved.</summary>
 internal sealed class RelocationCalls(OperationCalls calls, CallTargets targets, Compatibility compatibility)

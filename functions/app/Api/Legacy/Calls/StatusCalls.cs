@@ -1,13 +1,10 @@
-using Ham4Db.Functions.Api.Legacy.Json;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Monitoring.Shards;
-using Ham4Db.Functions.State.Managers;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Monitoring;
 using Ham4Db.Storage;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls about this deployment.</summary>
 internal sealed class StatusCalls(

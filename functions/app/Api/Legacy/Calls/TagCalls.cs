@@ -1,9 +1,8 @@
-using Ham4Db.Functions.Api.Legacy.Json;
-using Ham4Db.Functions.Inventory.Tags;
-using Ham4Db.Functions.Services;
-using static Ham4Db.Functions.Api.Legacy.LegacyRoute;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
+using static Ham4Db.Functions.Api.LegacyRoute;
 
-namespace Ham4Db.Functions.Api.Legacy.Calls;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Calls about tags.</summary>
 internal sealed class TagCalls(CallTargets targets, Tags tags) : ILegacyRoutes

@@ -1,7 +1,7 @@
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Makes <see cref="LegacyAnalysis"/>. Pure.</summary>
 internal static class AnalysisMapper

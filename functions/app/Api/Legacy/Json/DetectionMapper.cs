@@ -1,9 +1,8 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.Work;
 
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Makes what older clients get of findings. Pure.</summary>
 internal static class DetectionMapper

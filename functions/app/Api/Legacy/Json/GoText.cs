@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Errors of servers as older clients get them: quoted, in ASCII, as Go writes string literals.</summary>
 internal static class GoText

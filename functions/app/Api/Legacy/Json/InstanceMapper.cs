@@ -1,6 +1,6 @@
-using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Makes <see cref="LegacyInstance"/>. Pure.</summary>
 internal static class InstanceMapper

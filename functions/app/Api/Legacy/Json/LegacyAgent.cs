@@ -1,6 +1,4 @@
-using Ham4Db.Functions.State.Agents;
-
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>An agent as orchestrator shows its own. Of volumes, snapshots and disks nothing is known, and no token is shown.</summary>
 internal sealed record LegacyAgent(string Hostname, int Port, string Token, string LastSubmitted, int MySQLPort)

@@ -1,6 +1,4 @@
-using Ham4Db.Functions.State.History;
-
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Audit.</summary>
 internal sealed record LegacyAudit(

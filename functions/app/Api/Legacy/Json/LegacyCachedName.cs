@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A name in the cache of host names.</summary>
 /// <param name="Object">The name.</param>

@@ -1,6 +1,4 @@
-using Ham4Db.Functions.State.Clusters;
-
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>CandidateDatabaseInstance.</summary>
 internal sealed record LegacyCandidate(

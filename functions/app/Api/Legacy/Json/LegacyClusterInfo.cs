@@ -1,7 +1,7 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>ClusterInfo.</summary>
 internal sealed record LegacyClusterInfo(

@@ -1,11 +1,8 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Whether a cluster's primary would be recovered by itself.</summary>
 /// <param name="Cluster">Name of the cluster.</param>

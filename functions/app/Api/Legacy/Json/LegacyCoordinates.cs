@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>BinlogCoordinates; <c>Type</c> is 0 for a binary and 1 for a relay log.</summary>
 internal sealed record LegacyCoordinates(string LogFile, long LogPos, int Type)

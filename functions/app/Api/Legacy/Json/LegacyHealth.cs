@@ -1,6 +1,4 @@
-using Ham4Db.Functions.State.Managers;
-
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>HealthStatus.</summary>
 internal sealed record LegacyHealth(

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Instance, its properties in the order, and with the spelling, in which older clients get them; times are in nanoseconds where they are numbers without a unit in the name.</summary>
 internal sealed record LegacyInstance

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>InstanceKey.</summary>
 internal sealed record LegacyKey(string Hostname, int Port)

@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Monitoring.Measurements;
+using Ham4Db.Functions.Monitoring;
 
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A measurement of discovery. What is written here is written after the instance was waited for, and is not measured.</summary>
 internal sealed record LegacyMeasurement(

@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Monitoring.Measurements;
+using Ham4Db.Functions.Monitoring;
 
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>AggregatedDiscoveryMetrics. Latency is that of the instances: nothing else is waited for in a probe.</summary>
 internal sealed record LegacyMeasurementSummary

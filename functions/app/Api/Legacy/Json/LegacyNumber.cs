@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A number that may be unknown.</summary>
 internal sealed record LegacyNumber(long Int64, bool Valid)

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>KVPair.</summary>
 internal sealed record LegacyPair(string Key, string Value);

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>TopologyRecovery, its properties in the order in which older clients get them.</summary>
 internal sealed record LegacyRecovery

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Times as older clients read them.</summary>
 internal static class LegacyTime

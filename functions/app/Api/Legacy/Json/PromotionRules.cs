@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Promotion rules in the words of the older interfaces.</summary>
 internal static class PromotionRules

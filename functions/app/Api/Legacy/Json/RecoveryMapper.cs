@@ -1,10 +1,9 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.Legacy.Json;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Makes <see cref="LegacyRecovery"/> and its kin. Pure.</summary>
 internal static class RecoveryMapper

@@ -1,7 +1,6 @@
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.State.Agents;
+using Ham4Db.Functions.Fleet;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>An agent beside an instance.</summary>
 /// <param name="Id">Where it listens: address:port.</param>

@@ -1,7 +1,7 @@
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Puts together what is shown of agents.</summary>
 internal sealed class AgentDetails(

@@ -1,9 +1,8 @@
 using Ham4Db.Core.Analysis;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.History;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Work;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What the analysis says of an instance, with the names of its cluster.</summary>
 /// <param name="ClusterName">Name of the cluster.</param>

@@ -1,11 +1,9 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Protection;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A cluster in a list.</summary>
 /// <param name="ClusterId">Durable id.</param>

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A downtime that is asked for.</summary>
 /// <param name="Owner">Who works on the instance; the caller where nobody is named.</param>

@@ -1,6 +1,6 @@
 using Ham4Db.Core.Reconciliation;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What a cluster should look like, and how it differs from that.</summary>
 /// <param name="ClusterId">The cluster.</param>

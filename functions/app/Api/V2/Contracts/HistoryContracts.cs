@@ -1,8 +1,6 @@
-using Ham4Db.Functions.History;
-using Ham4Db.Functions.State.History;
-using Ham4Db.Functions.State.Inventory;
+using Ham4Db.Functions.Fleet;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Moments at which a cluster changed.</summary>
 /// <param name="ClusterId">The cluster.</param>

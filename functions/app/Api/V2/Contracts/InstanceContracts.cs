@@ -1,10 +1,7 @@
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.History;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>An instance.</summary>
 /// <param name="Key">Address.</param>

@@ -1,7 +1,6 @@
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.State.Operations;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A drill, a switchover or a rolling restart to run.</summary>
 /// <param name="Kind">What to run.</param>

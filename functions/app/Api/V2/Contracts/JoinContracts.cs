@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What a host needs before it joins.</summary>
 /// <param name="Authority">The certificates of the managers' CA. A join token holds their hash.</param>

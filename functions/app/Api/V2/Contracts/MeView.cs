@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Configuration.Access;
+using Ham4Db.Functions.Configuration;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Who the caller is, and what they may do.</summary>
 /// <param name="Name">Their name; null where nobody is asked for one.</param>

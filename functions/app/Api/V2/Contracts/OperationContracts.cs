@@ -1,8 +1,6 @@
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Work;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>An operation that is asked for.</summary>
 /// <param name="Kind">The operation.</param>

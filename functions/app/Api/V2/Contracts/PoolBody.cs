@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A pool that is submitted, in place of one of the same name.</summary>
 /// <param name="Name">Name.</param>

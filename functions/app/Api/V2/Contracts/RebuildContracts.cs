@@ -1,7 +1,6 @@
 using Ham4Db.Core.Rebuilding;
-using Ham4Db.Functions.State.Clusters;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A request to rebuild or add a replica.</summary>
 /// <param name="Instance">The server, as host:port.</param>

@@ -1,6 +1,4 @@
-using Ham4Db.Functions.State.Recovery;
-
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A recovery that is asked for.</summary>
 /// <param name="Instance">The instance that is in trouble, as <c>host:port</c>; the primary where none is named.</param>

@@ -1,6 +1,4 @@
-using Ham4Db.Functions.State.Operations;
-
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A rolling restart and its progress.</summary>
 /// <param name="Uid">Its id.</param>

@@ -1,6 +1,4 @@
-using Ham4Db.Functions.State.Clusters;
-
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A router that serves a cluster, as it was last read.</summary>
 /// <param name="Name">Its product and the address of its administrative interface.</param>

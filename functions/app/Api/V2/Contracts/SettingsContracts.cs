@@ -1,8 +1,6 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Loading;
-using Ham4Db.Functions.State.Clusters;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Settings that hold everywhere.</summary>
 /// <param name="AreRecoveriesDisabled">Automatic recoveries are switched off everywhere.</param>

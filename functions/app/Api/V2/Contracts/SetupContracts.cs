@@ -1,6 +1,4 @@
-using Ham4Db.Functions.State.Setup;
-
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The hosts that have joined.</summary>
 /// <param name="IsEnabled">The manager has a CA, so hosts can join.</param>

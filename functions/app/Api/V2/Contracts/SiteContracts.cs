@@ -1,6 +1,6 @@
 using Ham4Db.Core.Sites;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The sites of a cluster, with the zones and rules of their servers.</summary>
 /// <param name="ClusterId">The cluster.</param>

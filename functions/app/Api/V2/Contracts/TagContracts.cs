@@ -1,6 +1,4 @@
-using Ham4Db.Functions.State.Inventory;
-
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A tag that is put on an instance.</summary>
 /// <param name="Name">Name.</param>

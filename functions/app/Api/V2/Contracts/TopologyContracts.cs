@@ -1,7 +1,6 @@
-using Ham4Db.Functions.Api.Topology;
-using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Decisions;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A cluster as a tree.</summary>
 /// <param name="ClusterId">The cluster.</param>

@@ -1,7 +1,6 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Publishing;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A webhook as it is configured, without its secrets.</summary>
 /// <param name="Name">Its name.</param>

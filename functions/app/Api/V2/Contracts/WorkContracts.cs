@@ -1,6 +1,6 @@
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Publishing;
 
-namespace Ham4Db.Functions.Api.V2.Contracts;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What runs, what waits, and who probes.</summary>
 /// <param name="Process">The process that answers.</param>

@@ -1,17 +1,13 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Recovery.Fencing;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Lets an operator declare that a demoted server is the primary again.</summary>
 internal sealed class AcceptPrimaryEndpoints(

@@ -1,13 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Ham4Db.Functions.Alerts;
-using Ham4Db.Functions.Api.V2.Http;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Takes alerts of other systems. What they name and nobody knows is answered with 200 all the same: a sender would only send it again.</summary>
 internal sealed class AlertEndpoints(IncomingAlerts alerts) : IEndpointGroup

@@ -1,24 +1,18 @@
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Sites;
-using Ham4Db.Functions.Api.Agents;
-using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Hosts;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.Jobs;
-using Ham4Db.Functions.ProcessHooks;
-using Ham4Db.Functions.Readiness;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Recovery.Replicas;
-using Ham4Db.Functions.Routing;
-using Ham4Db.Functions.ServiceDiscovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Events;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Publishing;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Checks on fresh probes whether a failover would work. It changes nothing.</summary>
 internal sealed class CheckEndpoints(

@@ -1,22 +1,17 @@
 using System.Text.Json;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.Topology;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
+using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Recovery.Switchovers;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Resources about clusters and instances.</summary>
 internal sealed class ClusterEndpoints(

@@ -1,16 +1,12 @@
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Api.V2.OpenApi;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Resources about what people decide of instances: downtimes, maintenance, promotion rules.</summary>
 internal sealed class DecisionEndpoints(
@@ -231,7 +227,7 @@ internal sealed class DecisionEndpoints(
             none: null,
             cancellationToken
         );
-        if (Legacy.Json.PromotionRules.TryParse(body.Rule ?? "") is not { } rule || rule == PromotionRule.Must)
+        if (PromotionRules.TryParse(body.Rule ?? "") is not { } rule || rule == PromotionRule.Must)
         {
             throw OperationException.Invalid(
                 $"'{body.Rule}' is not a promotion rule that can be registered; allowed: {Registrable}."

@@ -1,13 +1,11 @@
 using System.Globalization;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Resources about what clusters looked like.</summary>
 internal sealed class HistoryEndpoints(TopologyHistory history) : IEndpointGroup

@@ -1,18 +1,11 @@
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Api.V2.OpenApi;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.Setup;
-using Ham4Db.Functions.State.Setup;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The hosts that have joined, the tokens that admit them, and the settings that their agents fetch.</summary>
 internal sealed class HostEndpoints(

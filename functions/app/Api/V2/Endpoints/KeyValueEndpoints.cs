@@ -1,11 +1,10 @@
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Resources about keys under which primaries are found.</summary>
 internal sealed class KeyValueEndpoints(KeyValues keyValues) : IEndpointGroup

@@ -1,16 +1,12 @@
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Monitoring.Shards;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Managers;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Lists the managers, and forgets one that will not return.</summary>
 internal sealed class ManagerEndpoints(ManagerHeartbeats managers, Leadership lead, FleetStore store, Audit audit)

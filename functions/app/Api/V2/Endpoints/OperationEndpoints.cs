@@ -1,18 +1,13 @@
 using Ham4Db.Core.Operations;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Api.V2.OpenApi;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Resources about operations on topologies, and about all that was asked for.</summary>
 internal sealed class OperationEndpoints(

@@ -1,20 +1,14 @@
 using Ham4Db.Core.Rebuilding;
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.Configuration.Access;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Rebuilding;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Starts, lists and cancels rebuilds.</summary>
 internal sealed class RebuildEndpoints(

@@ -1,19 +1,13 @@
 using Ham4Db.Core.Planning;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Api.V2.OpenApi;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Recovery.Switchovers;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.State.Recovery;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Recoveries that a person asks for.</summary>
 internal sealed class RecoverEndpoints(

@@ -1,15 +1,11 @@
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Has a former primary set back that does not rejoin by itself, because something would be discarded.</summary>
 internal sealed class RejoinEndpoints(

@@ -1,15 +1,12 @@
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Routing;
-using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Publishing;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What load balancers ask: 200 where traffic may be sent, 503 with the reason where not.</summary>
 internal sealed class RoleEndpoints(FleetLookup lookup, FleetReader reader, RoleChecks checks, Ham4DbOptions options)

@@ -1,16 +1,12 @@
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.RollingRestarts;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Starts, shows and cancels the rolling restart of a cluster.</summary>
 internal sealed class RollingRestartEndpoints(

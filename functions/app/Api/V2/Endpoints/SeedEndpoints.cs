@@ -1,14 +1,11 @@
-using Ham4Db.Functions.Agents;
-using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The configured seeds that could not be discovered.</summary>
 internal sealed class SeedEndpoints(FleetStore store, AgentDirectory agents, Ham4DbOptions options) : IEndpointGroup

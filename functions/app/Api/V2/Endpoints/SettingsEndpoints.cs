@@ -1,13 +1,10 @@
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Clusters;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Resources about what people set: everywhere, and for a cluster.</summary>
 internal sealed class SettingsEndpoints(

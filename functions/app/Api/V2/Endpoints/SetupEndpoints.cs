@@ -1,16 +1,11 @@
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Joining;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.Setup;
-using Ham4Db.Functions.State.Setup;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Creates and protects clusters, changes their hosts, and rotates their passwords.</summary>
 internal sealed class SetupEndpoints(

@@ -1,15 +1,13 @@
 using Ham4Db.Core.Sites;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Inventory;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Shows and changes the zones, sites and permanent rules of a cluster's servers.</summary>
 internal sealed class SiteEndpoints(

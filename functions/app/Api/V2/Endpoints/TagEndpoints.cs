@@ -1,15 +1,12 @@
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Api.V2.OpenApi;
-using Ham4Db.Functions.Inventory.Tags;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Resources about tags.</summary>
 internal sealed class TagEndpoints(Tags tags, FleetReader reader, FleetLookup lookup) : IEndpointGroup

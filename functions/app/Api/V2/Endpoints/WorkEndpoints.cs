@@ -1,15 +1,13 @@
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Managers;
-using Ham4Db.Functions.Monitoring.Shards;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.Telemetry;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Monitoring;
+using Ham4Db.Functions.Publishing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Endpoints;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Resources about what the service itself is at.</summary>
 internal sealed class WorkEndpoints(

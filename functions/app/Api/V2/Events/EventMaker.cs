@@ -1,16 +1,9 @@
 using System.Text.Json;
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.ReadModel;
-using Ham4Db.Functions.State.Clusters;
-using Ham4Db.Functions.State.History;
-using Ham4Db.Functions.State.Inventory;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.State.Publishing;
-using Ham4Db.Functions.State.Recovery;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Storage;
 
-namespace Ham4Db.Functions.Api.V2.Events;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Makes events of changed rows. An event tells what is now: of what was changed twice in between it tells the second change.</summary>
 internal sealed class EventMaker(ITableStore store, FleetStore fleet, FleetModel model, TimeProvider time)

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.Events;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Names of events, with what they mean.</summary>
 internal static class EventTypes

@@ -1,15 +1,13 @@
 using System.Globalization;
 using System.Text;
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Decisions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Hosting;
 
-namespace Ham4Db.Functions.Api.V2.Events;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Live changes as server-sent events.</summary>
 internal sealed class EventsEndpoint(

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.Events;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Something that changed.</summary>
 /// <param name="Id">Position of the change; it only rises.</param>

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Storage;
 
-namespace Ham4Db.Functions.Api.V2.Events;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>
 /// The events of the store's changes. Everybody who follows them reads the changes at their own pace, and so nothing is kept for those who are slow; the event of a

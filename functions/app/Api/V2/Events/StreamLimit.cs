@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.Events;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>How many streams of events are open, in all and for each caller, so that none takes them all.</summary>
 internal sealed class StreamLimit

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>An answer that is made already, with its version: who has that version is only told so.</summary>
 /// <param name="body">The answer.</param>

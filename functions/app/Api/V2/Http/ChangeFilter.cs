@@ -1,12 +1,10 @@
-using Ham4Db.Functions.Api.Access;
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Configuration.Access;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Storage;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Refuses changes to other sites' pages, where the configuration says read-only, and where they could not be kept.</summary>
 internal sealed class ChangeFilter(Ham4DbOptions options, DataDiskCheck disk) : IEndpointFilter

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Marks endpoints that show only what is of one cluster where the query names it: whoever has a role on that cluster alone may ask them so.</summary>
 internal sealed class ClusterFilterMark

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Whether a request only wants to see what it would do.</summary>
 internal static class DryRun

@@ -1,8 +1,7 @@
-using Ham4Db.Functions.Api.V2.OpenApi;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Names and describes endpoints.</summary>
 internal static class EndpointNames

@@ -1,10 +1,9 @@
 using System.Text;
-using Ham4Db.Functions.Services;
-using Ham4Db.Functions.State.Operations;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>
 /// Does a call with an Idempotency-Key once, however often and wherever it is made: the call is written before it is done, and its answer after that. One that changed

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Writes an address as <c>{"engine":"mysql","host":"db1","port":3306}</c>, and reads it so from snapshots.</summary>
 internal sealed class InstanceKeyConverter : JsonConverter<InstanceKey>

@@ -1,8 +1,7 @@
-using Ham4Db.Functions.Api.V2.Contracts;
-using Ham4Db.Functions.Services;
+using Ham4Db.Functions.Work;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Answers with something that was asked for, after waiting for its end as long as the caller wants.</summary>
 internal sealed class OperationAnswers(OperationRunner runs, TopologyOperations operations)

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The part of a list that is asked for.</summary>
 /// <param name="Page">Page, from 0.</param>

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A kind of failure, by a name that stays.</summary>
 /// <param name="Name">Name; the end of its type.</param>

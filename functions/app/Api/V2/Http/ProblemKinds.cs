@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>All kinds of failures. Clients decide by their names: they stay when sentences change.</summary>
 internal static class ProblemKinds

@@ -1,8 +1,8 @@
 using System.Text;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The answer of a call as it was the first time.</summary>
 internal sealed class RepeatedAnswer(IdempotentCall call, bool isRepeated = true) : IResult

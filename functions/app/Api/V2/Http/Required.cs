@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Texts of bodies.</summary>
 internal static class Required

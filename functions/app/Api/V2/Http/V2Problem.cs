@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>A failure as problem details (RFC 9457).</summary>
 /// <param name="Type">Names the kind: one of <see cref="ProblemKinds.All"/>.</param>

@@ -1,8 +1,7 @@
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.ReadModel;
+using Ham4Db.Functions.Decisions;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Finds what paths and filters of a request name.</summary>
 internal static class V2Scope

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text.Json;
-using Ham4Db.Functions.Store;
+using Ham4Db.Functions.Fleet;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Versions of resources (RFC 9110, ETag), and what callers want them to be.</summary>
 internal static class VersionTag

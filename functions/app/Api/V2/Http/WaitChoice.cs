@@ -1,7 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 
-namespace Ham4Db.Functions.Api.V2.Http;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>How long a caller wants to wait for the end of what they ask for.</summary>
 /// <param name="Limit">At most so long; null until it has ended.</param>

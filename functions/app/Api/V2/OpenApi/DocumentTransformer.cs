@@ -1,9 +1,8 @@
-using Ham4Db.Functions.Api.V2.Http;
-using Ham4Db.Functions.Instrumentation;
+using Ham4Db.Functions.Fleet;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 
-namespace Ham4Db.Functions.Api.V2.OpenApi;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Adds what all operations share: the title, tags, authentication and error responses.</summary>
 internal sealed class DocumentTransformer : IOpenApiDocumentTransformer

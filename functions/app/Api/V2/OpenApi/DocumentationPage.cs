@@ -2,10 +2,8 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Ham4Db.Functions.Api.V2.Events;
-using Ham4Db.Functions.Api.V2.Http;
 
-namespace Ham4Db.Functions.Api.V2.OpenApi;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>The document as a page without scripts and without anything from elsewhere. Pure.</summary>
 internal static class DocumentationPage

@@ -1,6 +1,4 @@
-using Ham4Db.Functions.Api.V2.Contracts;
-
-namespace Ham4Db.Functions.Api.V2.OpenApi;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What the documentation says of an endpoint beyond what its route and its handler say.</summary>
 internal sealed class EndpointDoc

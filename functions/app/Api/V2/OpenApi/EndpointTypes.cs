@@ -1,12 +1,10 @@
 using System.Reflection;
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.V2.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
 
-namespace Ham4Db.Functions.Api.V2.OpenApi;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Declares request and response types, which the library cannot infer from handlers that read their own bodies.</summary>
 internal static class EndpointTypes

@@ -1,10 +1,8 @@
-using Ham4Db.Functions.Api.Access;
-using Ham4Db.Functions.Api.V2.Http;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.OpenApi;
 
-namespace Ham4Db.Functions.Api.V2.OpenApi;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Adds an operation's role, descriptions, headers and errors, and the parameters that its handler does not bind.</summary>
 internal sealed class OperationTransformer : IOpenApiOperationTransformer

@@ -1,4 +1,4 @@
-namespace Ham4Db.Functions.Api.V2.OpenApi;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What values of paths and queries mean; a name means the same everywhere.</summary>
 internal static class ParameterTexts

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 
-namespace Ham4Db.Functions.Api.V2.OpenApi;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>Names and describes the library's schemas, and keeps the forms from which existing clients were generated.</summary>
 internal sealed class SchemaTransformer(XmlDocs docs) : IOpenApiSchemaTransformer, IOpenApiDocumentTransformer

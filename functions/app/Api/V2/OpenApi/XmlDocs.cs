@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
-namespace Ham4Db.Functions.Api.V2.OpenApi;
+namespace Ham4Db.Functions.Api;
 
 /// <summary>What the sources say of types and their members, out of the files that the compiler leaves beside a library; nothing where they are not there.</summary>
 internal sealed partial class XmlDocs

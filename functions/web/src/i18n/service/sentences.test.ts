@@ -52,7 +52,7 @@ describe("the service's sentences in Chinese", { timeout: 60_000 }, () => {
   });
 
   it('name every step at a router, and every background job', () => {
-    const steps = [...source('functions/app/Routing').matchAll(/"(\w+-router)"/g)].map((m) => `step.${m[1]}`);
+    const steps = [...source('functions/app/Publishing/Routing').matchAll(/"(\w+-router)"/g)].map((m) => `step.${m[1]}`);
     const jobs = [...source('functions/app').matchAll(/Function\(DurableNames\.(\w+)\)\][^{;]*?OrchestrationTrigger/g)].map((m) => `work.orchestration.${m[1]}`);
     expect([...steps, ...jobs]).toEqual(expect.arrayContaining(['step.hold-router', 'work.orchestration.RecoverCluster']));
     expect([...steps, ...jobs].filter((name) => !(name in en))).toEqual([]);

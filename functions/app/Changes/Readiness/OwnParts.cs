@@ -1,0 +1,156 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Functions.Fleet;
+
+namespace Ham4Db.Functions.Changes;
+
+/// <summary>Finds what is wrong with Ham4Db's own parts: managers, agents, lease confirmations and certificates.</summary>
+public sealed class OwnParts(
+    AgentDirectory agents,
+    MisdirectedAgents misdirected,
+    ManagerHeartbeats managers,
+    OwnCertificates certificates,
+    FleetStore store,
+    TimeProvider time
+)
+{
+    private const string ShowAgents = "ham4db agents";
+    private const string ShowManagers = "ham4db managers";
+
+    private readonly long _startedAt = time.GetTimestamp();
+
+    /// <summary>The findings that concern a cluster. They are warnings, because a failover can work despite them.</summary>
+    public IEnumerable<CheckLine> Check(ClusterTopology topology) =>
+        CheckManagers()
+            .Concat(
+                topology.Members.Values.OrderBy(member => member.Key).SelectMany(member => CheckAgent(topology, member))
+            );
+
+    private static CheckLine Expiring(string certificate, DateTimeOffset expiry, InstanceKey? key) =>
+        new(
+            CheckTopic.Certificates,
+            CheckStatus.Warn,
+            $"{certificate} is valid only until {expiry:u}. On a joined host, run 'ham4db-agent renew'. Otherwise replace its files; no restart is needed.",
+            Instance: key
+        );
+
+    private static CheckLine AgentProblem(string description, InstanceKey key) =>
+        new(CheckTopic.Agents, CheckStatus.Warn, description, ShowAgents, key);
+
+    private IEnumerable<CheckLine> CheckManagers()
+    {
+        if (store.IsInMemory)
+        {
+            yield return new(
+                CheckTopic.Managers,
+                CheckStatus.Warn,
+                "The manager cannot write to its store, and keeps its state in memory. Free disk space there, or restore the permissions.",
+                ShowManagers
+            );
+        }
+        foreach (var manager in managers.Missing)
+        {
+            yield return new(
+                CheckTopic.Managers,
+                CheckStatus.Warn,
+                $"The manager at {manager.Address} has been silent since {manager.At:u}. Start it, or forget it if it is permanently gone.",
+                ShowManagers
+            );
+        }
+
+        foreach (var manager in managers.Living.Where(manager => manager.IsDiskFull))
+        {
+            yield return new(
+                CheckTopic.Managers,
+                CheckStatus.Warn,
+                $"The manager at {manager.Address} cannot write to its data directory, and starts no recovery. Free disk space there, or restore the permissions.",
+                ShowManagers
+            );
+        }
+
+        (string Name, IReadOnlyList<ExpiringCertificate> Certificates)[] owners = managers.IsShared
+            ?
+            [
+                .. managers.Living.Select(manager =>
+                    ($"the manager at {manager.Address}", manager.ExpiringCertificates)
+                ),
+            ]
+            : [("the manager", certificates.FindExpiring())];
+        foreach (var (name, expiring) in owners)
+        {
+            foreach (var certificate in expiring)
+            {
+                yield return Expiring($"The {certificate.Setting} of {name}", certificate.ExpiresAt, key: null);
+            }
+        }
+    }
+
+    private IEnumerable<CheckLine> CheckAgent(ClusterTopology topology, ClusterMember member)
+    {
+        var key = member.Key;
+        if (agents.Beside(key) is not [var agent, ..])
+        {
+            yield break;
+        }
+
+        if (misdirected.Find(agent.Report.Id) is { } problem)
+        {
+            yield return AgentProblem(problem, key);
+            yield break;
+        }
+
+        if (!IsLive(agent))
+        {
+            // A host that is down is reported as such, and a manager that has just started has heard no agent yet.
+            var hasListened = time.GetElapsedTime(_startedAt) > AgentFreshness.LostAfter(agent.Report);
+            if (hasListened && member.IsLastCheckValid && !MemberHealth.IsExcused(member))
+            {
+                yield return AgentProblem(
+                    $"The agent of {key} sends no heartbeats. Start it, or forget it if it is permanently gone.",
+                    key
+                );
+            }
+
+            yield break;
+        }
+
+        if (agent.Report.CertificateExpiresAt is { } expiry)
+        {
+            yield return Expiring($"The certificate of the agent of {key}", expiry, key);
+        }
+
+        if (agent.Report.IsDiskFull)
+        {
+            yield return AgentProblem(
+                $"The agent of {key} cannot write to its state directory, and refuses most actions. Free disk space there, or restore the permissions.",
+                key
+            );
+        }
+
+        if (agent.Report.IsWatchdogBroken)
+        {
+            yield return AgentProblem(
+                $"The agent of {key} cannot use its hardware watchdog, and its log says why.",
+                key
+            );
+        }
+
+        var unreached = agent.Report.UnreachedWitnesses.Split(' ');
+        foreach (
+            var replica in topology
+                .ReplicasOf(key)
+                .Where(replica => replica.IsLastCheckValid && unreached.Contains($"{replica.Key}"))
+        )
+        {
+            if (agents.Beside(replica.Key) is [var witness, ..] && IsLive(witness))
+            {
+                var port = AgentId.Of(witness.Report.Address, witness.Report.AgentPort + 1);
+                yield return AgentProblem(
+                    $"The agent of {replica.Key} does not confirm the write lease of {key}, which then depends on the managers. Open {port} to the other database hosts, or see that agent's log.",
+                    key
+                );
+            }
+        }
+    }
+
+    private bool IsLive(AgentRecord agent) => AgentFreshness.StateOf(agent, time.GetUtcNow()) == AgentState.Live;
+}

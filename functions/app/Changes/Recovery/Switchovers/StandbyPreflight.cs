@@ -1,0 +1,146 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+
+namespace Ham4Db.Functions.Changes;
+
+/// <summary>Checks that the other PostgreSQL standbys can follow the candidate of a switchover. It changes nothing.</summary>
+internal sealed class StandbyPreflight(IDatabaseEngine engine, ClusterTopology topology, RecoveryPlan plan)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    /// <returns>The plan with the standbys that move before writes stop, and the findings.</returns>
+    public async Task<(RecoveryPlan Plan, List<CheckLine> Lines)> RunAsync(CancellationToken cancellationToken)
+    {
+        var moves = plan.Steps.Where(step => step.Kind == PlanStepKind.Repoint).ToList();
+        if (moves.Count == 0)
+        {
+            return (plan, []);
+        }
+
+        List<CheckLine> lines = [];
+        List<PlanStep> untested = [];
+        try
+        {
+            var atCandidate = await ReadOldestWalAsync(plan.Candidate!.Value, cancellationToken);
+            var atPrimary = await ReadOldestWalAsync(plan.OldPrimary, cancellationToken);
+            foreach (var move in moves)
+            {
+                await using var standby = await engine.OpenUncheckedAsync(move.Target, Timeout, cancellationToken);
+                var snapshot = await standby.ProbeAsync(cancellationToken);
+                lines.AddRange(CheckWal(snapshot, atPrimary, atCandidate));
+                var account = await standby.ReadReplicationCredentialsAsync(cancellationToken);
+                if (account is not { Password.Length: > 0 })
+                {
+                    untested.Add(move);
+                    var warning =
+                        $"The login of {move.Target} to {plan.Candidate} was not tested. If it uses a password file, that file needs a line for {plan.Candidate}.";
+                    lines.Add(new(CheckTopic.ReplicationLogin, CheckStatus.Warn, warning, "", move.Target));
+                }
+            }
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            lines.Add(
+                new(
+                    CheckTopic.Connection,
+                    CheckStatus.Warn,
+                    $"Not all standbys were checked: {exception.Message.TrimEnd('.')}."
+                )
+            );
+        }
+
+        return (MoveAhead(untested), lines);
+    }
+
+    private async Task<long?> ReadOldestWalAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        await using var session = await engine.OpenUncheckedAsync(key, Timeout, cancellationToken);
+        return await session.ReadOldestWalAsync(cancellationToken);
+    }
+
+    private IEnumerable<CheckLine> CheckWal(InstanceSnapshot standby, long? atPrimary, long? atCandidate)
+    {
+        if (standby.Replication is not { } status)
+        {
+            yield break;
+        }
+
+        // A standby whose WAL the primary has removed too loses nothing by the switchover.
+        var needed = Math.Max(status.Read.Position, status.Executed.Position);
+        if (needed >= atPrimary && needed < atCandidate)
+        {
+            var isTolerable =
+                status.IsConnected || status.UsesArchive || topology.Members[standby.Key].Downtime is not null;
+            var removed =
+                $"{plan.Candidate} has removed WAL that {standby.Key} has not received. Wait until it has caught up, or put it in downtime.";
+            yield return new(
+                CheckTopic.Position,
+                isTolerable ? CheckStatus.Warn : CheckStatus.Fail,
+                removed,
+                "",
+                standby.Key
+            );
+        }
+    }
+
+    // Only a standby itself can test its password file. As many move as the new primary's commits depend on and the
+    // old primary's commits can spare.
+    private RecoveryPlan MoveAhead(List<PlanStep> untested)
+    {
+        if (plan.Commits is not { Outcome: CommitOutcome.Acknowledged } commits)
+        {
+            return plan;
+        }
+
+        var acknowledgers = untested.FindAll(move =>
+            topology.Members[move.Target].Snapshot is { SemiSync.ReplicaActive: true, Replication.DelaySeconds: 0 }
+        );
+        var old = topology.Members[plan.OldPrimary].Snapshot.SemiSync;
+        var missing = commits.Needed - (commits.Available - acknowledgers.Count);
+        var spare = old.SourceActive ? old.ConnectedReplicas - old.WaitForReplicaCount : missing;
+        var stops = acknowledgers
+            .Take(missing)
+            .Union(FindFirstAcknowledgers(commits))
+            .Take(spare)
+            .Select(move =>
+                move with
+                {
+                    Kind = PlanStepKind.StopReceiver,
+                    Source = plan.OldPrimary,
+                    Stage = plan.Steps[0].Stage,
+                    Description = $"Stop {move.Target} receiving from {plan.OldPrimary}.",
+                }
+            );
+        return plan with { Steps = [.. stops, .. plan.Steps] };
+    }
+
+    // In a protected cluster, the new primary must be able to commit even if the manager fails right after the promotion.
+    private IEnumerable<PlanStep> FindFirstAcknowledgers(CommitForecast commits)
+    {
+        var (old, candidate) = (topology.Members[plan.OldPrimary], topology.Members[plan.Candidate!.Value]);
+
+        // A subscriber that waits for a standby's slot would hold up the shutdown once that standby has left.
+        if (!old.HoldsProtectedTerm || old.Snapshot.LogicalSlots is [_, ..])
+        {
+            return [];
+        }
+
+        // Half of the standbys must still renew the old primary's write lease.
+        var most = Math.Min(commits.Needed, topology.LocalReplicasOf(old.Key).Count / 2);
+        return plan
+            .Steps.Where(step => step.Kind == PlanStepKind.Repoint && step.Source == candidate.Key)
+            .Where(move => IsReady(topology.Members[move.Target]))
+            .Take(most);
+
+        // A standby changes its source only when it has replayed what it has.
+        bool IsReady(ClusterMember standby) =>
+            standby.MayAcknowledge(candidate)
+            && standby.Snapshot
+                is {
+                    SemiSync.ReplicaActive: true,
+                    LagSeconds: null or <= 1,
+                    Replication: { IsRunning: true, DelaySeconds: 0 }
+                };
+    }
+}

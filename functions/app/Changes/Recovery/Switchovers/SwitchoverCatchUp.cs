@@ -1,0 +1,183 @@
+using Ham4Db.Core.Health;
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+
+namespace Ham4Db.Functions.Changes;
+
+/// <summary>Everything that a switchover can wait for while clients still write. None of it uses the budget.</summary>
+public sealed class SwitchoverCatchUp(
+    EngineRegistry engines,
+    AccessChecks access,
+    TopologyReader reader,
+    Ham4DbOptions options,
+    TimeProvider time
+)
+{
+    private const int PingsOfOutage = 2;
+    private static readonly TimeSpan PingPause = TimeSpan.FromSeconds(1);
+
+    // InnoDB refreshes its list of transactions only if it has not been read for 100 ms.
+    private static readonly TimeSpan ActivityPause = TimeSpan.FromMilliseconds(120);
+
+    /// <summary>Waits until the candidate has applied what the old primary had at a probe.</summary>
+    public static Task<bool> ReachesAsync(
+        IUncheckedSession candidate,
+        InstanceSnapshot old,
+        RecoveryPlan plan,
+        TimeSpan within,
+        CancellationToken cancellationToken
+    ) =>
+        plan.UsesPositions
+            ? candidate.WaitForPositionAsync(old.BinlogPosition, within, cancellationToken)
+            : candidate.WaitForGtidSetAsync(old.ExecutedGtidSet, within, cancellationToken);
+
+    /// <summary>Returns when the write stop can be expected to fit into its budget.</summary>
+    /// <exception cref="InstanceOperationException">It cannot.</exception>
+    internal async Task RunAsync(Switchover switchover, EpochSession old, CancellationToken cancellationToken)
+    {
+        var state = await old.EnsureInChargeAsync(cancellationToken);
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var watching = state.Term is { IsProtected: true, IsClosed: false }
+            ? CancelAtOutageAsync(old.Key, waiting)
+            : Task.CompletedTask;
+        try
+        {
+            await WaitAsync(switchover, old.Session, waiting.Token);
+            waiting.Token.ThrowIfCancellationRequested();
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new InstanceOperationException(
+                $"{old.Key} no longer accepts writes, so the switchover gives way to its recovery."
+            );
+        }
+        finally
+        {
+            await waiting.CancelAsync();
+            await watching.ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+            );
+        }
+    }
+
+    // No other recovery can begin during a switchover, so it must not keep waiting after clients have lost the primary.
+    private async Task CancelAtOutageAsync(InstanceKey primary, CancellationTokenSource waiting)
+    {
+        for (var misses = 0; misses < PingsOfOutage; )
+        {
+            await Task.Delay(PingPause, time, waiting.Token);
+            var answer = await engines.For(primary).PingAsync(primary, ProbeTimeouts.Patient, waiting.Token);
+            misses = answer.IsWritable == true ? 0 : misses + 1;
+        }
+        await waiting.CancelAsync();
+    }
+
+    private async Task WaitAsync(Switchover switchover, IUncheckedSession old, CancellationToken cancellationToken)
+    {
+        // A ping starts the watch that tells a restart of the new primary from a kill.
+        await engines.For(old.Key).PingAsync(switchover.Candidate.Key, FailoverTimeouts.Probe, cancellationToken);
+        if (switchover.ShutsDown)
+        {
+            await engines.For(old.Key).CleanShutdown!.PrepareAsync(old.Key, switchover.Order, cancellationToken);
+        }
+
+        await new SwitchoverArchive(engines, time).PrepareAsync(switchover, old, cancellationToken);
+        await DrainAsync(old, switchover.Budget, cancellationToken);
+
+        // Where commits are stuck, the probes of the catch-up would be too.
+        var probed = await engines.For(old.Key).ProbeAsync(old.Key, ProbeTimeouts.Patient, cancellationToken);
+        if (probed.Succeeded)
+        {
+            await CatchUpAsync(switchover, old, cancellationToken);
+            await switchover.Siblings.MoveAheadAsync(() => CatchUpAsync(switchover, old, cancellationToken));
+        }
+        else if (await IsOutOfSpaceAsync(old.Key, cancellationToken))
+        {
+            throw new InstanceOperationException($"The disk of {old.Key} is full. Writes were not stopped.");
+        }
+
+        var topology = await reader.ReadAsync(switchover.Ticket.ClusterId, cancellationToken);
+        switchover.Staying = StayingAcknowledgers.Find(switchover, topology, engines, time);
+        if (switchover.Staying is { } staying)
+        {
+            await staying.EnsureBeforeWriteStopAsync(cancellationToken);
+        }
+
+        // A backup or a long write may have begun since the preflight: a webhook's approval can take minutes.
+        var locked = await access.CheckCommitLockAsync(switchover.Candidate.Key, cancellationToken);
+        if (locked is not null)
+        {
+            throw new InstanceOperationException($"{locked.Description} Writes were not stopped.");
+        }
+
+        var activity = await old.ReadActivityAsync(cancellationToken);
+        var lines = activity is null ? [] : ActivityRules.OfPrimary(old.Key, activity, switchover.Budget);
+        if (lines.FirstOrDefault(line => line.Status == CheckStatus.Fail) is { } harm)
+        {
+            throw new InstanceOperationException($"{harm.Description} Writes were not stopped.");
+        }
+    }
+
+    // The write stop and its undo would each wait for space, and the failover would wait for both.
+    private async Task<bool> IsOutOfSpaceAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var disks = engines.For(key).Control is { } agent ? await agent.ReadDisksAsync(key, cancellationToken) : [];
+            return disks.Any(disk => disk.IsFull());
+        }
+        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
+        {
+            // A silent agent must not prevent the switchover away from its host.
+            return false;
+        }
+    }
+
+    // A transaction that is open on a read-only MySQL server cannot commit, so it gets its time beforehand.
+    private async Task DrainAsync(IUncheckedSession old, TimeSpan budget, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        var open = await ListAsync();
+        while (open.Count > 0 && time.GetElapsedTime(started) < budget)
+        {
+            await Task.Delay(ActivityPause, time, cancellationToken);
+            open.IntersectWith(await ListAsync());
+        }
+
+        async Task<HashSet<string>> ListAsync()
+        {
+            var clients = (await old.ReadActivityAsync(cancellationToken))?.Clients ?? [];
+            return [.. clients.Select(client => client.WriteTransaction).Where(id => id.Length > 0)];
+        }
+    }
+
+    // Each round takes as long as the candidate is behind, which is what the write stop will have to wait.
+    private async Task CatchUpAsync(Switchover switchover, IUncheckedSession old, CancellationToken cancellationToken)
+    {
+        var candidate = switchover.Candidate.Session;
+        var limit = TimeSpan.FromSeconds(options.ReasonableMaintenanceReplicationLagSeconds);
+        var started = time.GetTimestamp();
+        for (var left = limit; left > TimeSpan.Zero; left = limit - time.GetElapsedTime(started))
+        {
+            var snapshot = await old.ProbeAsync(cancellationToken);
+            var round = time.GetTimestamp();
+            var isReached = await ApplierWait.ForSwitchoverAsync(
+                candidate,
+                within => ReachesAsync(candidate, snapshot, switchover.Plan, within, cancellationToken),
+                left,
+                cancellationToken
+            );
+            if (isReached && time.GetElapsedTime(round) < switchover.Budget / 3)
+            {
+                return;
+            }
+        }
+
+        throw new InstanceOperationException(
+            $"{candidate.Key} did not catch up with {old.Key} within {limit.TotalSeconds:F0} s. Writes were not stopped."
+        );
+    }
+}

@@ -1,4 +1,0 @@
-namespace Ham4Db.Functions.Common;
-
-/// <summary>The facts no longer allow the promotion, for example because the old primary has come back.</summary>
-public sealed class PromotionUnsafeException(string message) : RecoveryStoppedException(message);

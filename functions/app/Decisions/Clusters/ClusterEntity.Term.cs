@@ -1,0 +1,76 @@
+using Ham4Db.Functions.Fleet;
+
+namespace Ham4Db.Functions.Decisions;
+
+/// <content>Terms that no promotion of this manager begins.</content>
+public sealed partial class ClusterEntity
+{
+    /// <summary>Replaces the decisions about the primary with the agents' copy, unless the store has caught up.</summary>
+    /// <returns>Whether it did.</returns>
+    public async Task<bool> AdoptTerm(ClusterState copy)
+    {
+        var isAdopted = false;
+        var decided = await DecideAsync(async state =>
+        {
+            isAdopted = TermCopy.IsNewer(copy, state) || TermCopy.Supersedes(copy, state);
+            if (!isAdopted)
+            {
+                return AdoptionTransitions.KeepRules(state, copy);
+            }
+
+            // The resumed recovery reads its timeline, which was lost together with the decisions.
+            var adopted = AdoptionTransitions.Adopt(state, copy, Key.ClusterId, Now);
+            await PresumeStepsAsync(adopted);
+            return adopted;
+        });
+        if (!isAdopted)
+        {
+            return false;
+        }
+
+        if (decided.LastRecovery is { } last)
+        {
+            await RecordAsync(last);
+        }
+
+        var message = $"The store was behind the agents, and has taken their term: {copy.Term!.Key} is the primary.";
+        await store.Audit.AddAsync(
+            new AuditRecord(Now, "adopt-term", Key.ClusterId, copy.Term.Key, RecoveryRequest.AutomaticActor, message),
+            CancellationToken.None
+        );
+        return true;
+    }
+
+    /// <summary>Gives the old primary of the running failover a new term.</summary>
+    /// <returns>False when the recovery is no longer the active one.</returns>
+    public async Task<bool> Reinstate(Reinstate undo)
+    {
+        var decided = await DecideAsync(state =>
+            IsOurs(state, undo.Uid) ? UnfinishedTransitions.Reinstate(state, undo.Stranded, Now) : state
+        );
+        return IsOurs(decided, undo.Uid);
+    }
+
+    // Without the store, the other managers take a free lock for an abandoned change until the agents show its end.
+    private async Task TellAgentsAsync(ClusterState state)
+    {
+        if (store.DetachedSince is null || state.Term is not { IsProtected: true })
+        {
+            return;
+        }
+
+        var members = TermCopy.MembersOf(state);
+        if (await terms.ReadLatestAsync(Key.ClusterId, state, members, AgentTerms.ReadTimeout) is { } copy)
+        {
+            await terms.CompleteAsync(Key.ClusterId, copy, state, members);
+        }
+    }
+
+    private async Task PresumeStepsAsync(ClusterState state)
+    {
+        foreach (var step in AdoptionTransitions.PresumeSteps(state, Now))
+        {
+            await store.Steps.SaveAsync(step, CancellationToken.None);
+        }
+    }
+}

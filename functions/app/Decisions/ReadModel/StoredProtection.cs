@@ -1,0 +1,40 @@
+using Ham4Db.Core.Protection;
+using Ham4Db.Functions.Configuration;
+
+namespace Ham4Db.Functions.Decisions;
+
+/// <summary>Gathers the facts for <see cref="ProtectionVerdict"/> from what is stored about a cluster.</summary>
+internal static class StoredProtection
+{
+    /// <summary>The verdict that is shown. A failover goes by the term, so it must have the protection too.</summary>
+    public static ClusterProtection Of(ClusterView view, GlobalSwitch global)
+    {
+        var protection = Of(view, global, view.Topology, view.Record.Setups);
+        return protection.IsProtected && view.State.Term is not { IsProtected: true }
+            ? ProtectionVerdict.NotInTerm
+            : protection;
+    }
+
+    /// <summary>The verdict on these observations alone.</summary>
+    public static ClusterProtection Of(
+        ClusterView view,
+        GlobalSwitch global,
+        ClusterTopology topology,
+        IReadOnlyList<ServerSetup>? setups
+    )
+    {
+        // The cluster's row is not updated during a recovery.
+        var isCurrent = !view.IsStale && view.State.ActiveRecovery is null;
+        var gate = Policies.ForGate(view.Options, topology, isWithoutStore: view.DetachedSince is not null);
+        return ProtectionVerdict.Judge(
+            new ProtectionFacts(topology, gate, isCurrent ? setups : null)
+            {
+                Hold = StoredHealth.HoldOf(view, global),
+                Candidate = view.Record.Outlook?.Candidate,
+                AdministratorAccounts = view.Options.Stored.AccountsOf(topology) is null
+                    ? view.Options.AdministratorAccounts
+                    : [.. view.Options.AdministratorAccounts, .. ClusterAccounts.PrivilegedNames],
+            }
+        );
+    }
+}

@@ -1,0 +1,166 @@
+using Ham4Db.Storage;
+
+namespace Ham4Db.Functions.Fleet;
+
+/// <summary>A table whose rows hold one type as JSON. Where no partition is given, it is the one named like the table.</summary>
+internal sealed class TypedTable<T>(ITableStore store, string name)
+    where T : class
+{
+    public string Name => name;
+
+    public Task<T?> FindAsync(string key, CancellationToken cancellationToken) =>
+        FindAsync(name, key, cancellationToken);
+
+    /// <summary>Null also for keys that no row can have: they may come from a request.</summary>
+    public async Task<T?> FindAsync(string partition, string key, CancellationToken cancellationToken) =>
+        StoreLimits.IsKey(partition) && StoreLimits.IsKey(key)
+            ? (await FindRowAsync(partition, key, cancellationToken))?.Value
+            : null;
+
+    public Task<Row?> FindRowAsync(string key, CancellationToken cancellationToken) =>
+        FindRowAsync(name, key, cancellationToken);
+
+    public async Task<Row?> FindRowAsync(string partition, string key, CancellationToken cancellationToken) =>
+        await store.GetAsync(name, partition, key, cancellationToken) is { } row ? new Row(row) : null;
+
+    public Task<List<T>> ListAsync(CancellationToken cancellationToken) =>
+        ListAsync(new RowRange(name), cancellationToken);
+
+    public async Task<List<T>> ListAsync(RowRange range, CancellationToken cancellationToken) =>
+        await StreamAsync(range, cancellationToken).ToListAsync(cancellationToken);
+
+    public IAsyncEnumerable<T> StreamAsync(CancellationToken cancellationToken) =>
+        StreamAsync(new RowRange(name), cancellationToken);
+
+    /// <summary>Empty for a partition that cannot exist: its name may come from a request.</summary>
+    public IAsyncEnumerable<T> StreamAsync(RowRange range, CancellationToken cancellationToken) =>
+        range.PartitionKey is { } partition && !StoreLimits.IsKey(partition)
+            ? AsyncEnumerable.Empty<T>()
+            : RowsAsync(range, cancellationToken).Select(row => row.Value);
+
+    public IAsyncEnumerable<Row> RowsAsync(CancellationToken cancellationToken) =>
+        RowsAsync(new RowRange(name), cancellationToken);
+
+    public IAsyncEnumerable<Row> RowsAsync(RowRange range, CancellationToken cancellationToken) =>
+        store.QueryAsync(name, range, cancellationToken).Select(row => new Row(row));
+
+    public Task UpsertAsync(string key, T value, CancellationToken cancellationToken) =>
+        UpsertAsync(name, key, value, cancellationToken);
+
+    public Task UpsertAsync(string partition, string key, T value, CancellationToken cancellationToken) =>
+        store.WriteAsync(
+            name,
+            new RowWrite(WriteKind.Upsert, partition, key, FleetJson.Write(value)),
+            cancellationToken
+        );
+
+    public Task<string?> TrySaveAsync(string key, T value, string? version, CancellationToken cancellationToken) =>
+        TrySaveAsync(name, key, value, version, cancellationToken);
+
+    /// <summary>Writes a row that is still at a version, or still absent where that is null.</summary>
+    /// <returns>Its new version; null if another writer came first.</returns>
+    public Task<string?> TrySaveAsync(
+        string partition,
+        string key,
+        T value,
+        string? version,
+        CancellationToken cancellationToken
+    ) =>
+        TryWriteAsync(
+            new RowWrite(
+                version is null ? WriteKind.Insert : WriteKind.Replace,
+                partition,
+                key,
+                FleetJson.Write(value),
+                version
+            ),
+            cancellationToken
+        );
+
+    /// <summary>Creates or changes a row. The change is applied again if another writer was faster.</summary>
+    /// <returns>The result of the change; null, which stores nothing, if it does not apply.</returns>
+    public async Task<T?> ChangeAsync(string key, Func<T?, T?> change, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var row = await FindRowAsync(key, cancellationToken);
+            var before = row?.Value;
+            var after = change(before);
+            if (after is null || after.Equals(before))
+            {
+                return after;
+            }
+
+            var version = await TrySaveAsync(key, after, row?.Version, cancellationToken);
+            if (version is not null)
+            {
+                return after;
+            }
+        }
+    }
+
+    public Task WriteBatchAsync(IReadOnlyList<RowWrite> writes, CancellationToken cancellationToken) =>
+        store.WriteBatchAsync(name, writes, cancellationToken);
+
+    public Task RemoveAsync(string key, CancellationToken cancellationToken) =>
+        RemoveAsync(name, key, cancellationToken);
+
+    public async Task RemoveAsync(string partition, string key, CancellationToken cancellationToken)
+    {
+        if (
+            StoreLimits.IsKey(partition)
+            && StoreLimits.IsKey(key)
+            && await FindRowAsync(partition, key, cancellationToken) is not null
+        )
+        {
+            await store.WriteAsync(name, new RowWrite(WriteKind.Delete, partition, key), cancellationToken);
+        }
+    }
+
+    /// <summary>Removes a row unless it was written since it was read.</summary>
+    public Task TryRemoveAsync(string key, string version, CancellationToken cancellationToken) =>
+        TryWriteAsync(new RowWrite(WriteKind.Delete, name, key, IfMatch: version), cancellationToken);
+
+    public async Task<int> PurgeAsync(RowRange range, CancellationToken cancellationToken) =>
+        await DeleteAsync(await RowsAsync(range, cancellationToken).ToListAsync(cancellationToken), cancellationToken);
+
+    public async Task<int> PurgeAsync(Func<T, bool> isExpired, int limit, CancellationToken cancellationToken) =>
+        await DeleteAsync(
+            await RowsAsync(cancellationToken)
+                .Where(row => isExpired(row.Value))
+                .Take(limit)
+                .ToListAsync(cancellationToken),
+            cancellationToken
+        );
+
+    public async Task<int> DeleteAsync(List<Row> rows, CancellationToken cancellationToken)
+    {
+        await WriteBatchAsync(
+            [.. rows.Select(row => new RowWrite(WriteKind.Delete, row.Stored.PartitionKey, row.Key))],
+            cancellationToken
+        );
+        return rows.Count;
+    }
+
+    private async Task<string?> TryWriteAsync(RowWrite write, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await store.WriteAsync(name, write, cancellationToken);
+        }
+        catch (RowConflictException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A row that is parsed only when its value is asked for, so that a damaged one can still be purged.</summary>
+    internal readonly record struct Row(StoredRow Stored)
+    {
+        public string Key => Stored.RowKey;
+
+        public string Version => Stored.ETag;
+
+        public T Value => FleetJson.Read<T>(Stored.Json);
+    }
+}

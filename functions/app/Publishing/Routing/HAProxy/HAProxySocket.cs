@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Ham4Db.Functions.Configuration;
+
+namespace Ham4Db.Functions.Publishing;
+
+/// <summary>Sends command lines to HAProxy's runtime API.</summary>
+internal static class HAProxySocket
+{
+    private const int MaxAnswerBytes = 1 << 20;
+
+    // HAProxy admits ten connections by default, and all managers and clusters share them.
+    private const int MaxConnections = 3;
+
+    private static readonly ConcurrentDictionary<string, SemaphoreSlim> Gates = new(StringComparer.Ordinal);
+
+    /// <summary>Sends all commands as one line, so that a manager cannot die between two of them.</summary>
+    /// <returns>The responses that are not empty.</returns>
+    public static async Task<string[]> SendAsync(
+        HAProxyAdmin admin,
+        IEnumerable<string> commands,
+        CancellationToken cancellationToken
+    )
+    {
+        var line = string.Join(';', commands);
+        if (line.Length == 0)
+        {
+            return [];
+        }
+
+        var gate = Gates.GetOrAdd(admin.Address, _ => new SemaphoreSlim(MaxConnections));
+        await gate.WaitAsync(cancellationToken);
+        try
+        {
+            var answer = await ExchangeAsync(admin, line, cancellationToken);
+            return answer.Split("\n\n", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        }
+        finally
+        {
+            gate.Release();
+        }
+    }
+
+    private static async Task<string> ExchangeAsync(
+        HAProxyAdmin admin,
+        string line,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var stream = await RouterSocket.ConnectAsync(admin, requestTls: null, cancellationToken);
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(line + "\n"), cancellationToken);
+        var answer = new StringBuilder();
+        var buffer = new byte[4096];
+        while (answer.Length < MaxAnswerBytes)
+        {
+            var read = await stream.ReadAsync(buffer, cancellationToken);
+            if (read == 0)
+            {
+                return answer.ToString();
+            }
+
+            answer.Append(Encoding.ASCII.GetString(buffer, 0, read));
+        }
+
+        throw new RouterException("its response is too long");
+    }
+}

@@ -1,0 +1,46 @@
+using Ham4Db.Core.Planning;
+
+namespace Ham4Db.Functions.Records;
+
+/// <summary>A cluster that <c>create</c> or <c>protect</c> has set up. The record replaces its configuration.</summary>
+public sealed record ManagedCluster : StoredRecord
+{
+    /// <summary>Its alias.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The names of its hosts, including those that are being added.</summary>
+    public IReadOnlyList<string> Hosts { get; init; } = [];
+
+    /// <summary>The hosts that also got their address, identity and TLS settings from Ham4Db.</summary>
+    public IReadOnlyList<string> Installed { get; init; } = [];
+
+    /// <summary>Every server has a certificate of the managers' CA, so connections verify it.</summary>
+    public bool UsesTls { get; init; }
+
+    /// <summary>Its policy; null until its commits wait for a replica.</summary>
+    public DataLossPolicy? DataLoss { get; init; }
+
+    /// <summary>The encrypted accounts in use; null until every server has them.</summary>
+    public string? Accounts { get; init; }
+
+    /// <summary>The encrypted accounts that a rotation is introducing or retiring.</summary>
+    public string? SpareAccounts { get; init; }
+
+    /// <summary>The encrypted password of each database that was created with an owner.</summary>
+    public IReadOnlyDictionary<string, string> Databases { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Its routers.</summary>
+    public IReadOnlyList<JoinedRouter> Routers { get; init; } = [];
+
+    /// <summary>The running or latest change.</summary>
+    public required SetupRun Run { get; init; }
+}
+
+/// <summary>An HAProxy that <c>router add</c> has configured.</summary>
+/// <param name="Host">Its name or address.</param>
+/// <param name="Port">Where applications reach the primary. The next port leads to the replicas.</param>
+/// <param name="AdminPort">Where managers reach the runtime API.</param>
+/// <param name="Fingerprint">The SHA-256 of the only certificate with which it is accepted.</param>
+/// <param name="JoinedAt">When it was added (UTC).</param>
+public sealed record JoinedRouter(string Host, int Port, int AdminPort, string Fingerprint, DateTimeOffset JoinedAt)
+    : StoredRecord;

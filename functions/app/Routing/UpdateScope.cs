@@ -1,9 +1,0 @@
-namespace Ham4Db.Functions.Routing;
-
-/// <summary>How much of a router's state a manager may change.</summary>
-internal enum UpdateScope
-{
-    Nothing,
-    Writer,
-    Everything,
-}

@@ -1,4 +1,0 @@
-namespace Ham4Db.Functions.Webhooks;
-
-/// <summary>A webhook that was asked does not let it happen.</summary>
-internal sealed class HookRefusedException(string message) : Exception(message);

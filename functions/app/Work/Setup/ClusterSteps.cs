@@ -1,0 +1,232 @@
+using Ham4Db.Core.Planning;
+using Ham4Db.Core.Protection;
+using Ham4Db.Core.Reconciliation;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+
+namespace Ham4Db.Functions.Work;
+
+/// <summary>The steps on the cluster as a whole. They change servers only through the cluster's own operations.</summary>
+internal sealed class ClusterSteps(
+    ManagedMembers members,
+    Instances instances,
+    Naming naming,
+    TopologyOperations operations,
+    RestartChecks restarts,
+    RestartLauncher launcher,
+    SetupInspection inspection,
+    TopologyReader topologies,
+    FleetReader reader,
+    FleetStore store
+)
+{
+    public async Task<ClusterTopology> ProbeAsync(SetupAttempt attempt) =>
+        await members.ProbeAsync(attempt.Cluster.Hosts, attempt.Cancellation)
+        ?? throw OperationException.Refused($"{attempt.Cluster.Name} is no longer monitored.");
+
+    public async Task OperateAsync(SetupAttempt attempt, string kind, InstanceKey key)
+    {
+        var request = await operations.RequestAsync(kind, key, target: null, "", arguments: null, attempt.Cancellation);
+        var record = await operations.RunAsync(request, attempt.Caller, attempt.Cancellation);
+        if (record.Errors.Count > 0)
+        {
+            throw SetupAttempt.NotYet(string.Join(' ', record.Errors));
+        }
+    }
+
+    public async Task DiscoverAsync(SetupAttempt attempt)
+    {
+        List<JoinedHost> hosts = attempt.Step.Host.Length > 0 ? [attempt.Host] : [.. attempt.Hosts];
+        foreach (var host in hosts)
+        {
+            var known = (await instances.DiscoverAsync(host.Key, attempt.Caller, attempt.Cancellation)).Key;
+            if (known != host.Key)
+            {
+                throw OperationException.Refused(
+                    $"{host.Name} is monitored as {known}. Remove the host, and let it join with --address {known.Host}."
+                );
+            }
+        }
+
+        var topology = await ProbeAsync(attempt);
+        if (hosts.Find(host => !topology.Members.ContainsKey(host.Key)) is { } stranger)
+        {
+            throw SetupAttempt.NotYet($"{stranger.Name} is not in one cluster with the other hosts.");
+        }
+
+        await naming.SetAliasAsync(
+            await ViewAsync(topology, attempt.Cancellation),
+            attempt.Cluster.Name,
+            attempt.Caller,
+            attempt.Cancellation
+        );
+    }
+
+    public async Task OpenAsync(SetupAttempt attempt)
+    {
+        var primary = PrimaryOf(await ProbeAsync(attempt));
+        if (primary.Snapshot.IsReadOnly)
+        {
+            await OperateAsync(attempt, "set-writeable", primary.Key);
+        }
+    }
+
+    public async Task EnableGtidAsync(SetupAttempt attempt)
+    {
+        var topology = await ProbeAsync(attempt);
+        foreach (
+            var member in topology.Members.Values.Where(member => member.Snapshot.Replication is { UsesGtid: false })
+        )
+        {
+            await OperateAsync(attempt, "enable-gtid", member.Key);
+        }
+    }
+
+    /// <returns>The progress of the rolling restart; null once it has succeeded.</returns>
+    public async Task<string?> RestartAsync(SetupAttempt attempt)
+    {
+        var clusterId = (await ProbeAsync(attempt)).ClusterId;
+        switch (await store.Restarts.FindAsync(clusterId, attempt.Cancellation))
+        {
+            case { State: RestartState.Running } running:
+                var step = running.Steps[running.Completed];
+                return $"{step.Action} {step.Instance}. {running.Message}".TrimEnd();
+            case { } ended when ended.Uid == attempt.Uid:
+                return ended.State == RestartState.Succeeded
+                    ? null
+                    : throw OperationException.Refused(
+                        $"The rolling restart did not complete. {ended.Message}".TrimEnd()
+                    );
+        }
+
+        RollingRestart plan;
+        try
+        {
+            plan = await restarts.PlanAsync(clusterId, attempt.Caller.Actor, attempt.Cancellation) with
+            {
+                Uid = attempt.Uid,
+                State = RestartState.Running,
+            };
+        }
+        catch (OperationException exception)
+        {
+            // The cluster has just been discovered, and its agents have just restarted.
+            throw SetupAttempt.NotYet(exception.Message);
+        }
+
+        var started = await store.Restarts.ChangeAsync(
+            clusterId,
+            now => now?.State == RestartState.Running || now?.Uid == plan.Uid ? null : plan,
+            attempt.Cancellation
+        );
+        if (started is not null)
+        {
+            await launcher.LaunchAsync(started, attempt.Caller.Client, attempt.Cancellation);
+        }
+
+        return "The rolling restart has started.";
+    }
+
+    public async Task SetDurabilityAsync(SetupAttempt attempt)
+    {
+        var probed = await ProbeAsync(attempt);
+        if (
+            !probed
+                .ReplicasOf(PrimaryOf(probed).Key)
+                .Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsRunning: true })
+        )
+        {
+            throw SetupAttempt.NotYet("No replica could acknowledge commits.");
+        }
+
+        var degrades = attempt.Cluster.Run.Degrades;
+        var state = await store.States.GetAsync(probed.ClusterId, attempt.Cancellation);
+        var topology = topologies.Compose(
+            probed.ClusterId,
+            await store.Members.ListAsync(probed.ClusterId, attempt.Cancellation),
+            state
+        );
+        var acknowledgers = Math.Max(1, topology.Desired.Durability.Acknowledgers);
+        var desired = DesiredStateLearner.Change(
+            topology,
+            acknowledgers,
+            degrades ? ShortfallPolicy.Degrade : ShortfallPolicy.Block
+        );
+        var isSet = await CallClusterEntity.CallAsync<bool>(
+            store,
+            attempt.Caller.Client,
+            probed.ClusterId,
+            ClusterOperations.SetDesiredState,
+            new SetDesiredState(desired, state.Epoch),
+            attempt.Cancellation
+        );
+        if (!isSet)
+        {
+            throw SetupAttempt.NotYet("A recovery or an operation is running.");
+        }
+
+        await attempt.SaveAsync(now =>
+            now with
+            {
+                DataLoss = degrades ? DataLossPolicy.Prefer : DataLossPolicy.Require,
+            }
+        );
+    }
+
+    public async Task VerifyAsync(SetupAttempt attempt)
+    {
+        var topology = await ProbeAsync(attempt);
+        var view = await ViewAsync(topology, attempt.Cancellation);
+        var global = await store.GlobalSwitch.GetAsync(attempt.Cancellation);
+        var fresh = Relevant(
+            StoredProtection.Of(view, global, topology, await inspection.InspectAsync(topology, attempt.Cancellation))
+        );
+        if (fresh.Count > 0 && fresh.TrueForAll(lack => lack.IsAboutPrivileges()))
+        {
+            throw OperationException.Refused($"Ham4Db revokes no privileges. {Describe(fresh)}");
+        }
+
+        // The monitor's own verdict decides how a failure is handled, and it is up to half a minute older.
+        var lacks = fresh.Count > 0 ? fresh : Relevant(StoredProtection.Of(view, global));
+        if (lacks.Count > 0)
+        {
+            throw SetupAttempt.NotYet(Describe(lacks));
+        }
+
+        List<ProtectionLack> Relevant(ClusterProtection protection) =>
+            [
+                .. protection
+                    .Lacks.Where(lack => attempt.Cluster.Hosts.Count > 2 || !lack.IsUsualForPair())
+                    .Where(lack => !IsFromFailedHost(lack)),
+            ];
+
+        // A member that is down may have acknowledged commits, so it also blocks a failover.
+        bool IsFromFailedHost(ProtectionLack lack) =>
+            lack.BlocksFailover()
+                ? topology.Members.Keys.Any(IsBeingReplaced)
+                : lack.Servers.Count > 0 && lack.Servers.All(IsBeingReplaced);
+
+        // The replacement of a failed host is added before that host is removed.
+        bool IsBeingReplaced(InstanceKey key) =>
+            attempt.Cluster.Run is { Action: SetupAction.Add } run
+            && !run.Named.Contains(key.Host)
+            && key != topology.Primary?.Key
+            && topology.Members.GetValueOrDefault(key) is { IsLastCheckValid: false };
+    }
+
+    private static string Describe(List<ProtectionLack> lacks) =>
+        string.Join(' ', lacks.Select(lack => $"{lack.Description} {lack.Remedy}").Distinct());
+
+    private static ClusterMember PrimaryOf(ClusterTopology topology) =>
+        topology.Primary is { IsLastCheckValid: true, IsDemoted: false } primary
+            ? primary
+            : throw SetupAttempt.NotYet("The cluster has no reachable primary.");
+
+    private async Task<ClusterView> ViewAsync(ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        var record = await store.Clusters.FindAsync(topology.ClusterId, cancellationToken)
+            ?? throw SetupAttempt.NotYet("The cluster has not been probed yet.");
+        return await reader.ReadAsync(record, cancellationToken);
+    }
+}

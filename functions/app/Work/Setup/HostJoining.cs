@@ -1,0 +1,162 @@
+using System.Security.Cryptography;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Storage;
+
+namespace Ham4Db.Functions.Work;
+
+/// <summary>Admits database hosts and managers, renews the hosts' certificates, and removes hosts that are in no cluster.</summary>
+internal sealed class HostJoining(
+    Enrollment enrollment,
+    Admission admission,
+    AllowList allowed,
+    AgentDirectory agents,
+    FleetStore store,
+    Ham4DbOptions options,
+    TimeProvider time
+)
+{
+    /// <summary>A joined host's agent listens on this port and the next.</summary>
+    public const int AgentPort = 15000;
+
+    public static string Hash(string token) =>
+        Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(token)));
+
+    /// <returns>The host's certificate.</returns>
+    /// <exception cref="OperationException">The host is not admitted, and nothing was stored.</exception>
+    public async Task<string> JoinHostAsync(string? tokenText, JoinedHost wanted, CancellationToken cancellationToken)
+    {
+        var token = admission.CheckToken(tokenText, isForManager: false);
+        var name = await Admission.CheckNameAsync(wanted.Name, wanted.Port, allowed, cancellationToken);
+        if (name is "localhost" or "127.0.0.1")
+        {
+            throw OperationException.Refused(
+                $"{name} leads to another machine on every host. Use --address with this host's name."
+            );
+        }
+
+        var settings = await enrollment.ReadSharedAsync(cancellationToken);
+        var (certificate, expiry) = Issue(wanted with { Name = name });
+        await store.Setups.ChangeHostAsync(
+            name,
+            known =>
+            {
+                Admission.EnsureNotRemoved(known, token);
+                EnsureFree(known, wanted, settings.ClusterOf(name));
+                return wanted with { Name = name, JoinedAt = time.GetUtcNow(), CertificateExpiresAt = expiry };
+            },
+            cancellationToken
+        );
+        await enrollment.ReadAsync(cancellationToken);
+        return certificate;
+    }
+
+    /// <exception cref="OperationException">The manager is not admitted, and nothing was stored.</exception>
+    public async Task JoinManagerAsync(string? tokenText, string? given, int port, CancellationToken cancellationToken)
+    {
+        var token = admission.CheckToken(tokenText, isForManager: true);
+        var name = await Admission.CheckNameAsync(given, port, new AllowList([]), cancellationToken);
+        if (!StoreAddress.IsOne(options.Storage))
+        {
+            throw OperationException.Refused(
+                "The first manager keeps its store to itself. Run 'ham4db storage share CLUSTER' on its host."
+            );
+        }
+
+        var known = (await enrollment.ReadSharedAsync(cancellationToken)).FindHost(name);
+        Admission.EnsureNotRemoved(known, token);
+        if (known is { IsManager: false })
+        {
+            throw OperationException.Refused(
+                $"{name} has joined as a database host. A manager must not fail together with a server."
+            );
+        }
+
+        await store.Setups.ChangeHostAsync(
+            name,
+            now => now is null ? null : now with { RemovedAt = null },
+            cancellationToken
+        );
+    }
+
+    /// <returns>A new certificate; null if the host's present one needs no renewal.</returns>
+    public async Task<string?> RenewAsync(
+        JoinedHost host,
+        DateTimeOffset? expiresAt,
+        CancellationToken cancellationToken
+    )
+    {
+        if (expiresAt is { } present && !enrollment.Authority.IsRenewalDue(present, time.GetUtcNow()))
+        {
+            return null;
+        }
+
+        var (certificate, expiry) = Issue(host);
+        await store.Setups.ChangeHostAsync(
+            host.Name,
+            now => now is null ? null : now with { CertificateExpiresAt = expiry },
+            cancellationToken
+        );
+        return certificate;
+    }
+
+    /// <summary>From now on, managers refuse the host's token and do not discover its server.</summary>
+    public async Task RevokeAsync(JoinedHost host, CancellationToken cancellationToken)
+    {
+        await store.Setups.ChangeHostAsync(
+            host.Name,
+            now => now! with { RemovedAt = now.RemovedAt ?? time.GetUtcNow(), PublicKey = "", TokenHash = "" },
+            cancellationToken
+        );
+        if (options.Stored.ClusterOf(host.Name) is { } cluster)
+        {
+            await store.Setups.ChangeClusterAsync(
+                cluster.Name,
+                now =>
+                    now! with
+                    {
+                        Hosts = [.. now.Hosts.Except([host.Name])],
+                        Installed = [.. now.Installed.Except([host.Name])],
+                    },
+                cancellationToken
+            );
+        }
+
+        await enrollment.ReadAsync(cancellationToken);
+        await agents.ForgetAsync(AgentId.Of(host.Name, AgentPort), cancellationToken);
+    }
+
+    private static void EnsureFree(JoinedHost? known, JoinedHost wanted, ManagedCluster? cluster)
+    {
+        if (known is { IsManager: true })
+        {
+            throw OperationException.Refused(
+                $"{known.Name} is a manager. A manager must not fail together with a server."
+            );
+        }
+
+        var isSame = (known?.TokenHash, known?.Product, known?.Port) == (wanted.TokenHash, wanted.Product, wanted.Port);
+        if (cluster is not null && !isSame)
+        {
+            throw OperationException.Refused(
+                $"Another host has joined as {known?.Name}, and is in the cluster {cluster.Name}. To replace it, run 'ham4db hosts remove {known?.Name}' first."
+            );
+        }
+    }
+
+    private (string Pem, DateTimeOffset Expiry) Issue(JoinedHost host)
+    {
+        try
+        {
+            return enrollment.Authority.IssueForHost(
+                host.Name,
+                Convert.FromBase64String(host.PublicKey),
+                time.GetUtcNow()
+            );
+        }
+        catch (Exception exception) when (exception is FormatException or CryptographicException)
+        {
+            throw OperationException.Invalid("publicKey is not a SubjectPublicKeyInfo in Base64.");
+        }
+    }
+}

@@ -1,0 +1,164 @@
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Core.Rebuilding;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Fleet;
+
+namespace Ham4Db.Functions.Work;
+
+/// <summary>The steps that configure, add or remove one server.</summary>
+internal sealed class HostSteps(
+    Enrollment enrollment,
+    SetupAgents agents,
+    ManagedMembers members,
+    ClusterSteps clusters,
+    HostJoining joining,
+    RebuildPlanning planning,
+    Instances instances,
+    FleetStore store
+)
+{
+    public async Task InstallAsync(SetupAttempt attempt)
+    {
+        var cluster = attempt.Cluster;
+        var request = new SetupRequest { Step = SetupStep.SetupConfigure, Restarts = true };
+        if (cluster.Run.Steps.Any(step => step.Kind == SetupTaskKind.Copy && step.Host == attempt.Step.Host))
+        {
+            var primary = await members.FindPrimaryAsync(cluster, attempt.Cancellation);
+            var survey = await agents.AskAsync(primary, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation);
+            request = SetupAgents.WithAccounts(
+                SetupStep.SetupAwaitCopy,
+                cluster,
+                ClusterAccounts.Decrypt(cluster.Accounts, enrollment.Authority.Secrets)!
+            );
+            request.Shared = survey.Shared
+                ?? throw SetupAttempt.NotYet($"The settings of {primary.Name} cannot be read.");
+            request.Confirmed = cluster.Run.IsConfirmed;
+        }
+
+        request.Installs = true;
+        await agents.ChangeAsync(attempt.Host, request, attempt.Cancellation);
+    }
+
+    public async Task ConfigureAsync(SetupAttempt attempt)
+    {
+        var answers = await Task.WhenAll(
+            attempt.Hosts.Select(host =>
+                agents.AskAsync(host, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation)
+            )
+        );
+        var request = new SetupRequest
+        {
+            Step = SetupStep.SetupConfigure,
+            Installs = attempt.Cluster.Installed.Contains(attempt.Step.Host),
+            Restarts = HostSurvey.RestartsFirst(
+                answers[attempt.Hosts.ToList().FindIndex(host => host.Name == attempt.Step.Host)]
+            ),
+            KeepsName = HostSurvey.KeepsNames(answers),
+        };
+        await agents.ChangeAsync(attempt.Host, request, attempt.Cancellation);
+    }
+
+    /// <returns>The progress of the copy; null once the server replicates.</returns>
+    public async Task<string?> CopyAsync(SetupAttempt attempt)
+    {
+        var key = attempt.Host.Key;
+        var topology = await clusters.ProbeAsync(attempt);
+        var state = await store.States.GetAsync(topology.ClusterId, attempt.Cancellation);
+        switch (state.Rebuilds.FirstOrDefault(rebuild => rebuild.Uid == attempt.Uid))
+        {
+            case { Phase: RebuildPhase.Ended, Error: "" }:
+                return null;
+            case { Phase: RebuildPhase.Ended } failed:
+                throw OperationException.Refused($"The copy to {key} failed: {failed.Error}");
+            case { } running:
+                return running.Progress.Length > 0 ? $"{running.Phase}: {running.Progress}" : $"{running.Phase}.";
+        }
+
+        // The rebuild is confirmed for a server without data, and any time may have passed since that was checked.
+        var answer = await agents.ChangeAsync(
+            attempt.Host,
+            new() { Step = SetupStep.SetupSurvey },
+            attempt.Cancellation
+        );
+        if (answer.HoldsData && !attempt.Cluster.Run.IsConfirmed)
+        {
+            throw OperationException.Refused($"{key} holds data now, so it was not replaced.");
+        }
+
+        var (plan, record) = await planning.PlanAsync(
+            topology.ClusterId,
+            new(key, RebuildMode.Add, IsConfirmed: true, FromBackup: attempt.Cluster.Run.FromBackup),
+            attempt.Cancellation
+        );
+        if (plan.Refusals.Count > 0)
+        {
+            throw SetupAttempt.NotYet(string.Join(' ', plan.Refusals));
+        }
+
+        // The cluster's monitor starts the rebuild's orchestration.
+        record = record with { Uid = attempt.Uid, Actor = attempt.Caller.Actor };
+        var isOpen = await CallClusterEntity.CallAsync<bool>(
+            store,
+            attempt.Caller.Client,
+            topology.ClusterId,
+            ClusterOperations.OpenRebuild,
+            record,
+            attempt.Cancellation
+        );
+        return isOpen ? "Copy." : throw SetupAttempt.NotYet($"A recovery is running, or another rebuild uses {key}.");
+    }
+
+    public async Task LeaveAsync(SetupAttempt attempt)
+    {
+        var host = attempt.Host;
+        var topology = await members.ProbeAsync(attempt.Cluster.Hosts, attempt.Cancellation);
+        if (topology?.Members.GetValueOrDefault(host.Key) is { } member && host.RemovedAt is null)
+        {
+            if (RebuildRules.WhyNeeded(topology, host.Key).FirstOrDefault() is { } reason)
+            {
+                throw OperationException.Refused(reason);
+            }
+
+            // It would otherwise keep acknowledging commits. One that is down loses its account in the next steps.
+            if (member is { IsLastCheckValid: true, Snapshot.Replication.IsDetached: false })
+            {
+                await clusters.OperateAsync(attempt, "detach-replica", host.Key);
+            }
+
+            if (member is { IsLastCheckValid: true, Snapshot.Replication: { UsesWal: true } channel })
+            {
+                await DropSlotAsync(attempt, channel.Source.Host.TrimStart('/'));
+            }
+        }
+
+        await joining.RevokeAsync(host, attempt.Cancellation);
+        if (await store.Directory.FindAsync(host.Key, attempt.Cancellation) is not null)
+        {
+            await instances.ForgetAsync(host.Key, attempt.Caller, attempt.Cancellation);
+        }
+    }
+
+    // The slot would retain WAL on the source until its disk is full.
+    private async Task DropSlotAsync(SetupAttempt attempt, string sourceName)
+    {
+        var source = attempt.Hosts.FirstOrDefault(host =>
+            host.Name.Equals(sourceName, StringComparison.OrdinalIgnoreCase)
+        );
+        if (source is null || !await agents.IsHeardAsync(attempt.Host, attempt.Cancellation))
+        {
+            return;
+        }
+
+        var survey = await agents.AskAsync(attempt.Host, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation);
+        var request = new SetupRequest { Step = SetupStep.SetupDropSlot, Slot = survey.Slot };
+        if (
+            survey.Slot.Length > 0
+            && await agents.AskAsync(source, request, attempt.Cancellation) is { Problems: [var problem, ..] }
+        )
+        {
+            throw SetupAttempt.NotYet(SetupAgents.Describe(source, problem));
+        }
+    }
+}

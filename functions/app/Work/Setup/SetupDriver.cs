@@ -1,0 +1,159 @@
+using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Fleet;
+using Ham4Db.Storage;
+
+namespace Ham4Db.Functions.Work;
+
+/// <summary>Attempts the current step of a change of the setup, and records the outcome.</summary>
+internal sealed class SetupDriver(
+    Enrollment enrollment,
+    AccountSteps accounts,
+    HostSteps hosts,
+    ClusterSteps clusters,
+    FleetStore store,
+    Audit audit,
+    TimeProvider time
+)
+{
+    public const string AuditKind = "setup";
+
+    private const int PauseSeconds = 1;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    /// <returns>The seconds until the next attempt; null if the change has ended.</returns>
+    public async Task<int?> AdvanceAsync(
+        SetupTicket ticket,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var settings = await enrollment.ReadSharedAsync(cancellationToken);
+            if (
+                settings.FindCluster(ticket.Name) is not { Run.State: SetupState.Running } cluster
+                || cluster.Run.Uid != ticket.Uid
+            )
+            {
+                return null;
+            }
+
+            return await AttemptAsync(
+                new(cluster, settings, new Caller(cluster.Run.Actor, client), store, cancellationToken)
+            );
+        }
+        catch (Exception exception) when (exception is RecoveryStoppedException or StoreUnavailableException)
+        {
+            return PauseSeconds;
+        }
+    }
+
+    private static bool MayPass(Exception exception) =>
+        exception
+            is InstanceUnreachableException
+                or OperationException { Error: OperationError.Conflict or OperationError.Unreachable };
+
+    private async Task<int?> AttemptAsync(SetupAttempt attempt)
+    {
+        try
+        {
+            if (await RunAsync(attempt) is { } progress)
+            {
+                // A copy or a rolling restart has its own limits.
+                await attempt.SaveRunAsync(run => Touch(run, progress) with { StepStartedAt = time.GetUtcNow() });
+                return PauseSeconds;
+            }
+
+            await attempt.SaveAsync(Complete);
+        }
+        catch (Exception exception)
+            when (MayPass(exception) && time.GetUtcNow() - attempt.Cluster.Run.StepStartedAt < Patience)
+        {
+            await attempt.SaveRunAsync(run => Touch(run, exception.Message));
+            return PauseSeconds;
+        }
+        catch (Exception exception)
+            when (exception is not (OperationCanceledException or StoreUnavailableException or RecoveryStoppedException)
+            )
+        {
+            await attempt.SaveRunAsync(run => Touch(run, exception.Message) with { State = SetupState.Failed });
+        }
+
+        var ended = attempt.Cluster.Run;
+        var outcome = ended.State == SetupState.Failed ? $"Failed: {ended.Message}" : "Done.";
+        await audit.WriteAsync(
+            AuditKind,
+            "",
+            instance: null,
+            attempt.Caller,
+            $"{attempt.Cluster.Name}: {attempt.Step.Description} {outcome}"
+        );
+        await enrollment.ReadAsync(attempt.Cancellation);
+        return ended.State == SetupState.Running ? 0 : null;
+    }
+
+    /// <returns>What a long step is doing; null once the step is done.</returns>
+    private async Task<string?> RunAsync(SetupAttempt attempt)
+    {
+        switch (attempt.Step.Kind)
+        {
+            case SetupTaskKind.Copy:
+                return await hosts.CopyAsync(attempt);
+            case SetupTaskKind.Restart:
+                return await clusters.RestartAsync(attempt);
+        }
+
+        await (
+            attempt.Step.Kind switch
+            {
+                SetupTaskKind.AddAccounts => accounts.AddAsync(attempt),
+                SetupTaskKind.AwaitAccounts => accounts.AwaitAsync(attempt),
+                SetupTaskKind.DropAccounts => accounts.DropAsync(attempt),
+                SetupTaskKind.UpdateAgent => accounts.UpdateAgentAsync(attempt.Host, attempt.Cancellation),
+                SetupTaskKind.Install => hosts.InstallAsync(attempt),
+                SetupTaskKind.Configure => hosts.ConfigureAsync(attempt),
+                SetupTaskKind.Leave => hosts.LeaveAsync(attempt),
+                SetupTaskKind.Discover => clusters.DiscoverAsync(attempt),
+                SetupTaskKind.Open => clusters.OpenAsync(attempt),
+                SetupTaskKind.EnableGtid => clusters.EnableGtidAsync(attempt),
+                SetupTaskKind.Durability => clusters.SetDurabilityAsync(attempt),
+                SetupTaskKind.Verify => clusters.VerifyAsync(attempt),
+                _ => Task.CompletedTask,
+            }
+        );
+        return null;
+    }
+
+    // The swap is stored together with the end of its step, because a second swap would undo it.
+    private ManagedCluster Complete(ManagedCluster cluster)
+    {
+        var run = cluster.Run;
+        if (run.Steps[run.Completed].Kind == SetupTaskKind.SwapAccounts)
+        {
+            var isRotation = run.Action is SetupAction.Rotate or SetupAction.Remove;
+            cluster = cluster with
+            {
+                Accounts = cluster.SpareAccounts,
+                SpareAccounts = isRotation ? cluster.Accounts : null,
+            };
+        }
+
+        return cluster with
+        {
+            Run = Touch(run, "") with
+            {
+                Completed = run.Completed + 1,
+                State = run.Completed + 1 == run.Steps.Count ? SetupState.Succeeded : SetupState.Running,
+                StepStartedAt = time.GetUtcNow(),
+            },
+        };
+    }
+
+    private SetupRun Touch(SetupRun run, string message) =>
+        run with
+        {
+            Message = message,
+            UpdatedAt = time.GetUtcNow(),
+        };
+}

@@ -1,0 +1,25 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Ham4Db.Functions.Work;
+
+internal static class SetupServices
+{
+    public static IServiceCollection AddSetup(this IServiceCollection services) =>
+        services
+            .AddSingleton<Enrollment>()
+            .AddHostedService(provider => provider.GetRequiredService<Enrollment>())
+            .AddSingleton<Admission>()
+            .AddSingleton<HostJoining>()
+            .AddSingleton<RouterJoining>()
+            .AddSingleton<OwnedDatabases>()
+            .AddSingleton<SetupAgents>()
+            .AddSingleton<PortSurvey>()
+            .AddSingleton<HostSurvey>()
+            .AddSingleton<ManagedMembers>()
+            .AddSingleton<SetupPlanner>()
+            .AddSingleton<SetupLauncher>()
+            .AddSingleton<SetupDriver>()
+            .AddSingleton<AccountSteps>()
+            .AddSingleton<HostSteps>()
+            .AddSingleton<ClusterSteps>();
+}
