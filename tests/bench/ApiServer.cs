@@ -94,7 +94,7 @@ internal static class ApiServer
                 );
             }
             await store.Members.SaveAsync(id, members, CancellationToken.None);
-            await store.Clusters.SaveHeartbeatAsync(id, new Heartbeat(now, "bench"), CancellationToken.None);
+            await store.Heartbeats.UpsertAsync(id, new Heartbeat(now, "bench"), CancellationToken.None);
             await store.Clusters.SaveAsync(
                 new ClusterRecord
                 {
@@ -117,11 +117,7 @@ internal static class ApiServer
         {
             for (var i = 0; ; i = (i + 1) % clusters.Length)
             {
-                await store.Clusters.SaveHeartbeatAsync(
-                    clusters[i],
-                    new Heartbeat(DateTimeOffset.UtcNow, "bench"),
-                    stop
-                );
+                await store.Heartbeats.UpsertAsync(clusters[i], new Heartbeat(DateTimeOffset.UtcNow, "bench"), stop);
                 await Task.Delay(TimeSpan.FromSeconds(5) / clusters.Length, stop);
             }
         }

@@ -70,7 +70,7 @@ internal static class StorageBench
             store.States.GetAsync($"c{i % Clusters}", default)
         );
         await PrintAsync(name, "write a heartbeat", rounds, i =>
-            store.Clusters.SaveHeartbeatAsync(
+            store.Heartbeats.UpsertAsync(
                 $"c{i % Clusters}",
                 new Heartbeat(BenchFleet.Now.AddSeconds(i), "bench"),
                 default
@@ -97,7 +97,7 @@ internal static class StorageBench
             store.Clusters.FindAsync($"c{i % Clusters}", default)
         );
         await PrintRateAsync(name, "heartbeats", rounds, i =>
-            store.Clusters.SaveHeartbeatAsync(
+            store.Heartbeats.UpsertAsync(
                 $"c{i % Clusters}",
                 new Heartbeat(BenchFleet.Now.AddSeconds(i), "bench"),
                 default

@@ -35,7 +35,7 @@ public sealed class BusyApiTests
             var oldest = TimeSpan.Zero;
             for (var start = DateTimeOffset.UtcNow; DateTimeOffset.UtcNow - start < Long; )
             {
-                var seen = (await fleet.Store.Clusters.GetHeartbeatAsync(fleet.ClusterId, Cancelled))!.At;
+                var seen = (await fleet.Store.Heartbeats.FindAsync(fleet.ClusterId, Cancelled))!.At;
                 oldest = TimeSpan.FromTicks(Math.Max(oldest.Ticks, (DateTimeOffset.UtcNow - seen).Ticks));
                 await Task.Delay(50, Cancelled);
             }

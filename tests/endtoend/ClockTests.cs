@@ -32,7 +32,7 @@ public sealed class ClockTests
         // It was to end at a time of the clock, which has passed or is farther away now.
         Assert.Equal(hours < 0, (await api.InstanceAsync(2)).GetProperty("IsDowntimed").GetBoolean());
         Assert.All(await fleet.MembersAsync(), member => Assert.True(member.IsLastCheckValid));
-        var heartbeat = await fleet.Store.Clusters.GetHeartbeatAsync(fleet.ClusterId, Cancelled);
+        var heartbeat = await fleet.Store.Heartbeats.FindAsync(fleet.ClusterId, Cancelled);
         Assert.InRange((clock.GetUtcNow() - heartbeat!.At).TotalSeconds, 0, 5);
 
         clock.Jump(TimeSpan.FromHours(hours));

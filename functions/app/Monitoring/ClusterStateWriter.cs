@@ -136,7 +136,7 @@ public sealed class ClusterStateWriter(
             return;
         }
         var now = time.GetTimestamp();
-        await store.Clusters.SaveHeartbeatAsync(
+        await store.Heartbeats.UpsertAsync(
             cluster.Id,
             new Heartbeat(time.GetUtcNow(), managers.ProcessName, (int)interval.TotalSeconds),
             cancellationToken

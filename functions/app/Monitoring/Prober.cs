@@ -114,7 +114,7 @@ public sealed class Prober(
                 monitor.Dispose();
             }
 
-            await store.Clusters.RemoveAsync(gone, cancellationToken);
+            await store.RemoveClusterAsync(gone, cancellationToken);
         }
     }
 

@@ -43,7 +43,7 @@ public sealed class PseudoGtidInjector(
         {
             return;
         }
-        _written = (await store.Clusters.GetPseudoGtidAsync(cluster.Id, cancellationToken))?.At;
+        _written = (await store.PseudoGtids.FindAsync(cluster.Id, cancellationToken))?.At;
         _isLoaded = true;
     }
 
@@ -110,7 +110,7 @@ public sealed class PseudoGtidInjector(
         {
             return;
         }
-        await store.Clusters.SavePseudoGtidAsync(cluster.Id, new PseudoGtidMark(now), cancellationToken);
+        await store.PseudoGtids.UpsertAsync(cluster.Id, new PseudoGtidMark(now), cancellationToken);
         _marked = steady;
     }
 }

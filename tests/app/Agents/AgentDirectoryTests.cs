@@ -4,6 +4,7 @@ using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Fakes;
+using Ham4Db.Functions.Work;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -69,7 +70,8 @@ public sealed class AgentDirectoryTests : IDisposable
         _time.Advance(TimeSpan.FromHours(2));
         Assert.Empty(_directory.Known);
         Assert.Null(_directory.Find("10.0.0.1:15000"));
-        Assert.Equal(1, await _folder.Store.Agents.PurgeAsync(_time.GetUtcNow().AddHours(-1), 100, Cancellation));
+        var purge = new Purge(_folder.Store, new() { UnseenAgentForgetHours = 1 }, _time, NullLogger<Purge>.Instance);
+        Assert.Equal(1, await purge.RunAsync(100, Cancellation));
         Assert.Empty(await _folder.Store.Agents.ListAsync(Cancellation));
     }
 
@@ -152,7 +154,7 @@ public sealed class AgentDirectoryTests : IDisposable
     {
         await _directory.HearAsync(Report(), "db1", Cancellation);
         Assert.False(await _directory.IsHeldAsync(Report(), Cancellation));
-        await _folder.Store.Agents.SaveHoldAsync(
+        await _folder.Store.AgentHolds.SaveAsync(
             new AgentHold(Key with { Host = "db1" }, _time.GetUtcNow().AddSeconds(10)),
             Cancellation
         );

@@ -134,7 +134,7 @@ public sealed class SelfFencingWaitTests
         );
         await host.KillAsync(keys[0]);
         var recovery = host.GetAsync("/api/recover/10.0.1.1/3306");
-        while (!(await host.Store.Agents.ListHoldsAsync(ApiHost.Cancellation)).Exists(hold => hold.Key == keys[0]))
+        while (!(await host.Store.AgentHolds.ListAsync(ApiHost.Cancellation)).Exists(hold => hold.Key == keys[0]))
         {
             await Task.Delay(10, ApiHost.Cancellation);
         }

@@ -72,18 +72,18 @@ public sealed class RoleCheckTests
             members.Select(m => m with { LastChecked = old }),
             ApiHost.Cancellation
         );
-        await host.Store.Clusters.SaveHeartbeatAsync(cluster, new Heartbeat(old, "test"), ApiHost.Cancellation);
+        await host.Store.Heartbeats.UpsertAsync(cluster, new Heartbeat(old, "test"), ApiHost.Cancellation);
         Assert.Equal("200 503 503", await StatusesAsync(host, "primary"));
         Assert.Equal("503 503 503", await StatusesAsync(host, "replica"));
 
         // A prober that says so each hour is believed for that long, and no longer.
-        await host.Store.Clusters.SaveHeartbeatAsync(
+        await host.Store.Heartbeats.UpsertAsync(
             cluster,
             new Heartbeat(old, "test", IntervalSeconds: 3600),
             ApiHost.Cancellation
         );
         Assert.Equal("503 200 200", await StatusesAsync(host, "replica"));
-        await host.Store.Clusters.SaveHeartbeatAsync(
+        await host.Store.Heartbeats.UpsertAsync(
             cluster,
             new Heartbeat(old, "test", IntervalSeconds: 30),
             ApiHost.Cancellation

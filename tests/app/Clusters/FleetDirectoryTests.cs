@@ -24,7 +24,7 @@ public sealed class FleetDirectoryTests : IDisposable
         var first = await store.Directory.GetAsync(Token);
         Assert.Equal("a", first.Find(Key(1))?.ClusterId);
 
-        await elsewhere.Clusters.SaveHeartbeatAsync("a", new Heartbeat(DateTimeOffset.UnixEpoch, "other"), Token);
+        await elsewhere.Heartbeats.UpsertAsync("a", new Heartbeat(DateTimeOffset.UnixEpoch, "other"), Token);
         Assert.Same(first, await store.Directory.GetAsync(Token));
 
         await elsewhere.Directory.SaveAsync(Entry(2, "b"), Token);

@@ -44,7 +44,7 @@ public sealed class HeartbeatTests : IDisposable
         for (var round = 0; round <= 12; round++)
         {
             await WriteAsync(scope.ServiceProvider, members);
-            var beat = await store.Clusters.GetHeartbeatAsync(Cluster, Token);
+            var beat = await store.Heartbeats.FindAsync(Cluster, Token);
             beats.Add(beat!.At);
             // Before the next round too, and were that late, everybody who looks finds it up to date.
             Assert.All(members, member =>
@@ -86,7 +86,7 @@ public sealed class HeartbeatTests : IDisposable
         Assert.Equal([true, false], written.Select(member => member.IsLastCheckValid));
         Assert.Equal(
             _time.GetUtcNow().AddSeconds(-PollSeconds),
-            (await store.Clusters.GetHeartbeatAsync(Cluster, Token))!.At
+            (await store.Heartbeats.FindAsync(Cluster, Token))!.At
         );
     }
 
@@ -98,7 +98,7 @@ public sealed class HeartbeatTests : IDisposable
 
         await WriteAsync(scope.ServiceProvider, Members(), areProbed: false);
 
-        Assert.Null(await services.GetRequiredService<FleetStore>().Clusters.GetHeartbeatAsync(Cluster, Token));
+        Assert.Null(await services.GetRequiredService<FleetStore>().Heartbeats.FindAsync(Cluster, Token));
     }
 
     private static ServiceProvider BuildServices(ITableStore tables, TimeProvider time)

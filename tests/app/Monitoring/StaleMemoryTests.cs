@@ -134,7 +134,7 @@ public sealed class StaleMemoryTests : IDisposable
         await using var host = await StartAsync();
         var cluster = await ClusterAsync(host, (await host.AddClusterAsync("db"))[0]);
         var (prober, client) = (host.Service<Prober>(), host.Service<DurableTaskClient>());
-        await host.Store.Clusters.SavePseudoGtidAsync(cluster, new PseudoGtidMark(DateTimeOffset.UtcNow), Token);
+        await host.Store.PseudoGtids.UpsertAsync(cluster, new PseudoGtidMark(DateTimeOffset.UtcNow), Token);
         await EventuallyAsync(async () =>
         {
             await prober.TickAsync(client, Token);
@@ -148,7 +148,7 @@ public sealed class StaleMemoryTests : IDisposable
             return _tables.HasMissed(FleetTables.Directory);
         });
         await prober.TickAsync(client, Token);
-        Assert.NotNull(await host.Store.Clusters.GetPseudoGtidAsync(cluster, Token));
+        Assert.NotNull(await host.Store.PseudoGtids.FindAsync(cluster, Token));
         Assert.NotNull(await host.Store.Clusters.FindAsync(cluster, Token));
 
         foreach (var entry in (await host.Store.Directory.GetAsync(Token)).ToList())
@@ -158,7 +158,7 @@ public sealed class StaleMemoryTests : IDisposable
         await EventuallyAsync(async () =>
         {
             await prober.TickAsync(client, Token);
-            return await host.Store.Clusters.GetPseudoGtidAsync(cluster, Token) is null;
+            return await host.Store.PseudoGtids.FindAsync(cluster, Token) is null;
         });
     }
 

@@ -138,7 +138,7 @@ internal sealed class StillFleet : IAsyncDisposable
             );
         }
         await Store.Members.SaveAsync(id, members, Cancelled);
-        await Store.Clusters.SaveHeartbeatAsync(id, new Heartbeat(now, "test"), Cancelled);
+        await Store.Heartbeats.UpsertAsync(id, new Heartbeat(now, "test"), Cancelled);
         await Store.Clusters.SaveAsync(
             new ClusterRecord
             {

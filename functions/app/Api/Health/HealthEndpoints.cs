@@ -66,7 +66,7 @@ internal sealed class HealthEndpoints(FleetStore store, TimeProvider time)
         {
             return true;
         }
-        var (beats, now) = (await store.Clusters.GetHeartbeatsAsync(CancellationToken.None), time.GetUtcNow());
+        var (beats, now) = (await store.Heartbeats.ListByKeyAsync(CancellationToken.None), time.GetUtcNow());
         return clusters.Keys.All(id =>
             beats.TryGetValue(id, out var beat)
             && now - beat.At < TimeSpan.FromSeconds(beat.IntervalSeconds) + LongestUnwatched

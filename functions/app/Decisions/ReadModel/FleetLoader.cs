@@ -51,7 +51,7 @@ internal sealed class FleetLoader(FleetStore fleet, IChangeFeed feed)
                 records.GetValueOrDefault(id),
                 await fleet.Members.ListAsync(id, cancellationToken),
                 await fleet.States.GetAsync(id, cancellationToken),
-                await fleet.Clusters.GetHeartbeatAsync(id, cancellationToken)
+                await fleet.Heartbeats.FindAsync(id, cancellationToken)
             );
         }
 
@@ -154,10 +154,7 @@ internal sealed class FleetLoader(FleetStore fleet, IChangeFeed feed)
                 Version = Math.Max(cluster.Version, at),
                 State = await fleet.States.GetAsync(cluster.ClusterId, cancellationToken),
             },
-            _ => cluster with
-            {
-                Heartbeat = await fleet.Clusters.GetHeartbeatAsync(cluster.ClusterId, cancellationToken),
-            },
+            _ => cluster with { Heartbeat = await fleet.Heartbeats.FindAsync(cluster.ClusterId, cancellationToken) },
         };
 
     // Of a large cluster only what was changed is read again.

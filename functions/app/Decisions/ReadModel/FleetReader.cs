@@ -48,7 +48,7 @@ internal sealed class FleetReader(
         }
         var members = store.Members.ListAsync(record.ClusterId, cancellationToken);
         var state = store.States.GetAsync(record.ClusterId, cancellationToken);
-        var heartbeat = store.Clusters.GetHeartbeatAsync(record.ClusterId, cancellationToken);
+        var heartbeat = store.Heartbeats.FindAsync(record.ClusterId, cancellationToken);
         var topology = topologies.Compose(record.ClusterId, await members, await state);
         return new ClusterView(record, topology, await state, await heartbeat, options, time.GetUtcNow())
         {
@@ -105,7 +105,7 @@ internal sealed class FleetReader(
             .ToHashSet();
         var records = store.Clusters.ListAsync(cancellationToken);
         var members = store.Members.ListAllAsync(cancellationToken);
-        var heartbeats = store.Clusters.GetHeartbeatsAsync(cancellationToken);
+        var heartbeats = store.Heartbeats.ListByKeyAsync(cancellationToken);
         var states = await store
             .States.ListAsync(cancellationToken)
             .ToDictionaryAsync(

@@ -198,7 +198,7 @@ public sealed class AgentDirectory(
         var (now, steady) = (time.GetUtcNow(), time.GetSteadyNow());
         if (steady - _holdsReadAt >= ReadHoldsEvery)
         {
-            _holds = await store.Agents.ListHoldsAsync(cancellationToken);
+            _holds = await store.AgentHolds.ListAsync(cancellationToken);
             _holdsReadAt = steady;
         }
 

@@ -2,14 +2,14 @@ using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Fleet;
 
-/// <summary>Everything that is stored about the fleet: one repository for each aggregate.</summary>
+/// <summary>Everything that is stored about the fleet: plain tables, and a repository wherever rows have rules.</summary>
 public sealed class FleetStore
 {
     private static readonly TimeSpan PaidHeartbeats = TimeSpan.FromSeconds(30);
 
     private readonly ITableStore _store;
 
-    /// <summary>Makes the repositories; reads nothing.</summary>
+    /// <summary>Reads nothing.</summary>
     /// <param name="store">The tables.</param>
     /// <param name="time">Says how old cached rows are; null for the system's clock.</param>
     /// <param name="random">Names rows; null for the system's generator.</param>
@@ -27,33 +27,37 @@ public sealed class FleetStore
         HeartbeatInterval = changeFeed is null ? PaidHeartbeats : TimeSpan.Zero;
 
         Members = new(store);
-        Clusters = new(store);
+        Clusters = new(store, FleetTables.Clusters, cluster => cluster.ClusterId);
+        Heartbeats = new(store, FleetTables.Heartbeats);
+        PseudoGtids = new(store, FleetTables.PseudoGtids);
         Steps = new(store);
         Accepted = new(store);
         Equivalences = new(store);
         Audit = new(store, random);
         GlobalSwitch = new(store);
-        Agents = new(store);
-        Calls = new(store);
+        Agents = new(store, FleetTables.Agents, agent => agent.Report.Id);
+        AgentHolds = new(store, FleetTables.AgentHolds, hold => FleetTables.RowKey(hold.Key));
+        Calls = new(store, FleetTables.Calls);
         TopologyHistory = new(store);
         AnalysisChanges = new(store);
         Detections = new(store);
         HostNames = new(store);
-        Forgotten = new(store);
-        FailedSeeds = new(store);
+        Forgotten = new(store, FleetTables.Forgotten, forgotten => FleetTables.RowKey(forgotten.Key));
+        FailedSeeds = new(store, FleetTables.FailedSeeds, seed => FleetTables.RowKey(seed.Key));
         Maintenance = new(store);
-        Managers = new(store);
+        Managers = new(store, FleetTables.Managers, manager => manager.Name);
         ShardLeases = new(store);
-        Pools = new(store);
+        Pools = new(store, FleetTables.Pools, pool => pool.Name);
         Tags = new(store);
         Routes = new(store);
-        Restarts = new(store);
-        Jobs = new(store);
-        Setups = new(store);
+        Restarts = new(store, FleetTables.Restarts);
+        Jobs = new(store, FleetTables.Jobs);
+        Hosts = new(store, FleetTables.Hosts);
+        Setups = new(store, FleetTables.Setups);
         PrimaryEndpoints = new(store);
-        PublishedKeys = new(store);
+        PublishedKeys = new(store, FleetTables.PublishedKeys, key => key.Row.Key, key => key.Target);
         Deliveries = new(store);
-        Measurements = new(store);
+        Measurements = new(store, FleetTables.Measurements);
         Directory = new(store, Members, Measurements, changeFeed, polling);
         States = new(store, changeFeed, polling);
         Recoveries = new(store, Steps);
@@ -87,8 +91,14 @@ public sealed class FleetStore
     /// <inheritdoc cref="MemberRepository"/>
     public MemberRepository Members { get; }
 
-    /// <inheritdoc cref="ClusterRepository"/>
-    public ClusterRepository Clusters { get; }
+    /// <summary>The clusters, by ID.</summary>
+    public KeyedTable<ClusterRecord> Clusters { get; }
+
+    /// <summary>When each cluster was last probed, by its ID.</summary>
+    public TypedTable<Heartbeat> Heartbeats { get; }
+
+    /// <summary>When a Pseudo-GTID entry was last written in each cluster, by its ID.</summary>
+    public TypedTable<PseudoGtidMark> PseudoGtids { get; }
 
     /// <inheritdoc cref="ClusterStateRepository"/>
     public ClusterStateRepository States { get; }
@@ -114,11 +124,14 @@ public sealed class FleetStore
     /// <inheritdoc cref="GlobalSwitchRepository"/>
     public GlobalSwitchRepository GlobalSwitch { get; }
 
-    /// <inheritdoc cref="AgentRepository"/>
-    public AgentRepository Agents { get; }
+    /// <summary>The agents by ID, including those that are lost.</summary>
+    public KeyedTable<AgentRecord> Agents { get; }
 
-    /// <inheritdoc cref="IdempotentCallRepository"/>
-    public IdempotentCallRepository Calls { get; }
+    /// <summary>The servers whose agents' heartbeats are refused, including expired holds.</summary>
+    public KeyedTable<AgentHold> AgentHolds { get; }
+
+    /// <summary>The API calls that carried an idempotency key.</summary>
+    public TypedTable<IdempotentCall> Calls { get; }
 
     /// <inheritdoc cref="TopologyHistoryRepository"/>
     public TopologyHistoryRepository TopologyHistory { get; }
@@ -132,23 +145,23 @@ public sealed class FleetStore
     /// <inheritdoc cref="HostNameRepository"/>
     public HostNameRepository HostNames { get; }
 
-    /// <inheritdoc cref="ForgottenInstanceRepository"/>
-    public ForgottenInstanceRepository Forgotten { get; }
+    /// <summary>The servers that must not be discovered automatically, including expired entries.</summary>
+    public KeyedTable<ForgottenInstance> Forgotten { get; }
 
-    /// <inheritdoc cref="FailedSeedRepository"/>
-    public FailedSeedRepository FailedSeeds { get; }
+    /// <summary>The seeds that could not be discovered, including those that the configuration has dropped.</summary>
+    public KeyedTable<FailedSeed> FailedSeeds { get; }
 
     /// <inheritdoc cref="MaintenanceRepository"/>
     public MaintenanceRepository Maintenance { get; }
 
-    /// <inheritdoc cref="ManagerRepository"/>
-    public ManagerRepository Managers { get; }
+    /// <summary>The managers that share the store, including those that have died.</summary>
+    public KeyedTable<ManagerRecord> Managers { get; }
 
     /// <inheritdoc cref="ShardLeaseRepository"/>
     public ShardLeaseRepository ShardLeases { get; }
 
-    /// <inheritdoc cref="PoolRepository"/>
-    public PoolRepository Pools { get; }
+    /// <summary>The pools by name, including expired ones.</summary>
+    public KeyedTable<InstancePool> Pools { get; }
 
     /// <inheritdoc cref="TagRepository"/>
     public TagRepository Tags { get; }
@@ -159,21 +172,39 @@ public sealed class FleetStore
     /// <inheritdoc cref="RouteRepository"/>
     public RouteRepository Routes { get; }
 
-    /// <inheritdoc cref="RestartRepository"/>
-    public RestartRepository Restarts { get; }
+    /// <summary>The latest rolling restart of each cluster, by its ID.</summary>
+    public TypedTable<RollingRestart> Restarts { get; }
 
-    /// <inheritdoc cref="JobRepository"/>
-    public JobRepository Jobs { get; }
+    /// <summary>Drills, and scheduled switchovers and rolling restarts, by ID.</summary>
+    public TypedTable<Job> Jobs { get; }
 
-    /// <inheritdoc cref="SetupRepository"/>
-    public SetupRepository Setups { get; }
+    /// <summary>The joined hosts by name, including removed ones.</summary>
+    public TypedTable<JoinedHost> Hosts { get; }
 
-    /// <inheritdoc cref="PublishedKeyRepository"/>
-    public PublishedKeyRepository PublishedKeys { get; }
+    /// <summary>The clusters that were set up on joined hosts, by name.</summary>
+    public TypedTable<ManagedCluster> Setups { get; }
+
+    /// <summary>What was published to Consul, etcd and ProxySQL, with a partition for each target.</summary>
+    public KeyedTable<PublishedKey> PublishedKeys { get; }
 
     /// <inheritdoc cref="WebhookDeliveryRepository"/>
     public WebhookDeliveryRepository Deliveries { get; }
 
-    /// <inheritdoc cref="MeasurementRepository"/>
-    public MeasurementRepository Measurements { get; }
+    /// <summary>The measurements of each server that its monitor has stored for other processes.</summary>
+    public TypedTable<PublishedMeasurements> Measurements { get; }
+
+    /// <summary>Forgets a cluster that has no server left.</summary>
+    public async Task RemoveClusterAsync(string clusterId, CancellationToken cancellationToken)
+    {
+        await Clusters.RemoveAsync(clusterId, cancellationToken);
+        await Heartbeats.RemoveAsync(clusterId, cancellationToken);
+        await PseudoGtids.RemoveAsync(clusterId, cancellationToken);
+    }
+
+    /// <summary>The jobs of one cluster, the latest first.</summary>
+    public async Task<List<Job>> ListJobsAsync(string clusterId, CancellationToken cancellationToken)
+    {
+        var jobs = await Jobs.ListAsync(cancellationToken);
+        return [.. jobs.Where(job => job.ClusterId == clusterId).OrderByDescending(job => job.At)];
+    }
 }

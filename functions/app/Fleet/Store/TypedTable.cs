@@ -3,13 +3,20 @@ using Ham4Db.Storage;
 namespace Ham4Db.Functions.Fleet;
 
 /// <summary>A table whose rows hold one type as JSON. Where no partition is given, it is the one named like the table.</summary>
-internal sealed class TypedTable<T>(ITableStore store, string name)
+/// <typeparam name="T">The record.</typeparam>
+public class TypedTable<T>(ITableStore store, string name)
     where T : class
 {
+    /// <summary>The name of the table.</summary>
     public string Name => name;
 
+    /// <summary>One row; null if there is none.</summary>
     public Task<T?> FindAsync(string key, CancellationToken cancellationToken) =>
         FindAsync(name, key, cancellationToken);
+
+    /// <summary>The row of a server; null if there is none.</summary>
+    public Task<T?> FindAsync(InstanceKey key, CancellationToken cancellationToken) =>
+        FindAsync(FleetTables.RowKey(key), cancellationToken);
 
     /// <summary>Null also for keys that no row can have: they may come from a request.</summary>
     public async Task<T?> FindAsync(string partition, string key, CancellationToken cancellationToken) =>
@@ -17,36 +24,49 @@ internal sealed class TypedTable<T>(ITableStore store, string name)
             ? (await FindRowAsync(partition, key, cancellationToken))?.Value
             : null;
 
-    public Task<Row?> FindRowAsync(string key, CancellationToken cancellationToken) =>
+    internal Task<Row?> FindRowAsync(string key, CancellationToken cancellationToken) =>
         FindRowAsync(name, key, cancellationToken);
 
-    public async Task<Row?> FindRowAsync(string partition, string key, CancellationToken cancellationToken) =>
+    internal async Task<Row?> FindRowAsync(string partition, string key, CancellationToken cancellationToken) =>
         await store.GetAsync(name, partition, key, cancellationToken) is { } row ? new Row(row) : null;
 
+    /// <summary>All rows, ordered by key.</summary>
     public Task<List<T>> ListAsync(CancellationToken cancellationToken) =>
         ListAsync(new RowRange(name), cancellationToken);
 
+    /// <summary>The rows of a range, ordered by key.</summary>
     public async Task<List<T>> ListAsync(RowRange range, CancellationToken cancellationToken) =>
         await StreamAsync(range, cancellationToken).ToListAsync(cancellationToken);
 
-    public IAsyncEnumerable<T> StreamAsync(CancellationToken cancellationToken) =>
+    /// <summary>All rows by their keys.</summary>
+    public async Task<Dictionary<string, T>> ListByKeyAsync(CancellationToken cancellationToken) =>
+        await RowsAsync(cancellationToken)
+            .ToDictionaryAsync(row => row.Key, row => row.Value, StringComparer.Ordinal, cancellationToken);
+
+    internal IAsyncEnumerable<T> StreamAsync(CancellationToken cancellationToken) =>
         StreamAsync(new RowRange(name), cancellationToken);
 
     /// <summary>Empty for a partition that cannot exist: its name may come from a request.</summary>
-    public IAsyncEnumerable<T> StreamAsync(RowRange range, CancellationToken cancellationToken) =>
+    internal IAsyncEnumerable<T> StreamAsync(RowRange range, CancellationToken cancellationToken) =>
         range.PartitionKey is { } partition && !StoreLimits.IsKey(partition)
             ? AsyncEnumerable.Empty<T>()
             : RowsAsync(range, cancellationToken).Select(row => row.Value);
 
-    public IAsyncEnumerable<Row> RowsAsync(CancellationToken cancellationToken) =>
+    internal IAsyncEnumerable<Row> RowsAsync(CancellationToken cancellationToken) =>
         RowsAsync(new RowRange(name), cancellationToken);
 
-    public IAsyncEnumerable<Row> RowsAsync(RowRange range, CancellationToken cancellationToken) =>
+    internal IAsyncEnumerable<Row> RowsAsync(RowRange range, CancellationToken cancellationToken) =>
         store.QueryAsync(name, range, cancellationToken).Select(row => new Row(row));
 
+    /// <summary>Creates or replaces a row.</summary>
     public Task UpsertAsync(string key, T value, CancellationToken cancellationToken) =>
         UpsertAsync(name, key, value, cancellationToken);
 
+    /// <summary>Creates or replaces the row of a server.</summary>
+    public Task UpsertAsync(InstanceKey key, T value, CancellationToken cancellationToken) =>
+        UpsertAsync(FleetTables.RowKey(key), value, cancellationToken);
+
+    /// <summary>Creates or replaces a row of a partition.</summary>
     public Task UpsertAsync(string partition, string key, T value, CancellationToken cancellationToken) =>
         store.WriteAsync(
             name,
@@ -54,12 +74,12 @@ internal sealed class TypedTable<T>(ITableStore store, string name)
             cancellationToken
         );
 
-    public Task<string?> TrySaveAsync(string key, T value, string? version, CancellationToken cancellationToken) =>
+    internal Task<string?> TrySaveAsync(string key, T value, string? version, CancellationToken cancellationToken) =>
         TrySaveAsync(name, key, value, version, cancellationToken);
 
     /// <summary>Writes a row that is still at a version, or still absent where that is null.</summary>
     /// <returns>Its new version; null if another writer came first.</returns>
-    public Task<string?> TrySaveAsync(
+    internal Task<string?> TrySaveAsync(
         string partition,
         string key,
         T value,
@@ -99,12 +119,18 @@ internal sealed class TypedTable<T>(ITableStore store, string name)
         }
     }
 
-    public Task WriteBatchAsync(IReadOnlyList<RowWrite> writes, CancellationToken cancellationToken) =>
+    internal Task WriteBatchAsync(IReadOnlyList<RowWrite> writes, CancellationToken cancellationToken) =>
         store.WriteBatchAsync(name, writes, cancellationToken);
 
+    /// <summary>Removes a row, if it exists.</summary>
     public Task RemoveAsync(string key, CancellationToken cancellationToken) =>
         RemoveAsync(name, key, cancellationToken);
 
+    /// <summary>Removes the row of a server, if it exists.</summary>
+    public Task RemoveAsync(InstanceKey key, CancellationToken cancellationToken) =>
+        RemoveAsync(FleetTables.RowKey(key), cancellationToken);
+
+    /// <summary>Removes a row of a partition, if it exists.</summary>
     public async Task RemoveAsync(string partition, string key, CancellationToken cancellationToken)
     {
         if (
@@ -118,12 +144,13 @@ internal sealed class TypedTable<T>(ITableStore store, string name)
     }
 
     /// <summary>Removes a row unless it was written since it was read.</summary>
-    public Task TryRemoveAsync(string key, string version, CancellationToken cancellationToken) =>
+    internal Task TryRemoveAsync(string key, string version, CancellationToken cancellationToken) =>
         TryWriteAsync(new RowWrite(WriteKind.Delete, name, key, IfMatch: version), cancellationToken);
 
-    public async Task<int> PurgeAsync(RowRange range, CancellationToken cancellationToken) =>
+    internal async Task<int> PurgeAsync(RowRange range, CancellationToken cancellationToken) =>
         await DeleteAsync(await RowsAsync(range, cancellationToken).ToListAsync(cancellationToken), cancellationToken);
 
+    /// <summary>Removes a limited number of expired rows, and returns their count.</summary>
     public async Task<int> PurgeAsync(Func<T, bool> isExpired, int limit, CancellationToken cancellationToken) =>
         await DeleteAsync(
             await RowsAsync(cancellationToken)
@@ -133,7 +160,7 @@ internal sealed class TypedTable<T>(ITableStore store, string name)
             cancellationToken
         );
 
-    public async Task<int> DeleteAsync(List<Row> rows, CancellationToken cancellationToken)
+    internal async Task<int> DeleteAsync(List<Row> rows, CancellationToken cancellationToken)
     {
         await WriteBatchAsync(
             [.. rows.Select(row => new RowWrite(WriteKind.Delete, row.Stored.PartitionKey, row.Key))],

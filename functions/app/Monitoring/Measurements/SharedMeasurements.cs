@@ -46,7 +46,7 @@ public sealed class SharedMeasurements(
 
     /// <summary>Stores what this process has measured.</summary>
     public Task PublishAsync(InstanceKey key, CancellationToken cancellationToken) =>
-        store.Measurements.SaveAsync(key, new(time.GetUtcNow(), own.History.Of(key)), cancellationToken);
+        store.Measurements.UpsertAsync(key, new(time.GetUtcNow(), own.History.Of(key)), cancellationToken);
 
     private async Task<PublishedMeasurements?> RequestAsync(
         InstanceKey key,

@@ -82,7 +82,7 @@ public sealed class MonitoredCluster(EngineRegistry engines, FleetStore store, T
 
         if (directory.Any(d => !Instances.ContainsKey(d.Key)))
         {
-            var heartbeat = await store.Clusters.GetHeartbeatAsync(Id, cancellationToken);
+            var heartbeat = await store.Heartbeats.FindAsync(Id, cancellationToken);
             foreach (var member in await store.Members.ListAsync(Id, cancellationToken))
             {
                 if (directory.Any(d => d.Key == member.Key))

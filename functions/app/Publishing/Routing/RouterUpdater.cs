@@ -323,7 +323,7 @@ public sealed class RouterUpdater(
 
     private async Task<ClusterView> ReadAsync(string clusterId)
     {
-        var heartbeat = await store.Clusters.GetHeartbeatAsync(clusterId, CancellationToken.None);
+        var heartbeat = await store.Heartbeats.FindAsync(clusterId, CancellationToken.None);
         var state = await store.States.GetAsync(clusterId, CancellationToken.None);
         var members = await store.Members.ListAsync(clusterId, CancellationToken.None);
         var topology = topologies.Compose(clusterId, members, state);

@@ -1,4 +1,5 @@
 using Ham4Db.Functions.Fleet;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Publishing;
 
@@ -107,10 +108,9 @@ internal sealed class KeyValuePublisher(
         List<string> conflicts = [];
         try
         {
-            var given = (await store.PublishedKeys.ListAsync(target.Name, cancellationToken)).ToDictionary(
-                published => published.Row.Key,
-                published => published.Row
-            );
+            var given = (
+                await store.PublishedKeys.ListAsync(new RowRange(target.Name), cancellationToken)
+            ).ToDictionary(published => published.Row.Key, published => published.Row);
             var rows = await store.PrimaryEndpoints.ListAsync(cancellationToken);
             foreach (
                 var row in rows.Where(row => isMeant(row.Key) && (force || given.GetValueOrDefault(row.Key) != row))

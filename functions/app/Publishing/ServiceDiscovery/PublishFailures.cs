@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Ham4Db.Functions.Fleet;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Publishing;
 
@@ -41,7 +42,7 @@ internal sealed class PublishFailures(FleetStore store)
         var rows = await store.PrimaryEndpoints.ListAsync(cancellationToken);
         foreach (var target in targets)
         {
-            var published = await store.PublishedKeys.ListAsync(target.Name, cancellationToken);
+            var published = await store.PublishedKeys.ListAsync(new RowRange(target.Name), cancellationToken);
             var given = published.Select(key => key.Row).ToHashSet();
             foreach (var row in rows)
             {

@@ -80,7 +80,7 @@ internal sealed class DrillSteps(
 
     private async Task<string?> FindOtherWorkAsync(Job job, ClusterView view, CancellationToken cancellationToken)
     {
-        var jobs = await store.Jobs.ListAsync(job.ClusterId, cancellationToken);
+        var jobs = await store.ListJobsAsync(job.ClusterId, cancellationToken);
         var restart = await store.Restarts.FindAsync(job.ClusterId, cancellationToken);
         var isBusy =
             restart is { State: RestartState.Running }

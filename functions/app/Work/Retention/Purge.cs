@@ -33,24 +33,20 @@ public sealed class Purge(FleetStore store, Ham4DbOptions options, TimeProvider 
             ),
             ("operations", () => store.Operations.PurgeAsync(before, limit, cancellationToken)),
             ("accepted operations", () => store.Accepted.PurgeAsync(before, limit, cancellationToken)),
-            ("calls", () => store.Calls.PurgeAsync(time.GetUtcNow(), limit, cancellationToken)),
+            ("calls", () => store.Calls.PurgeAsync(IsExpired, limit, cancellationToken)),
             ("detections", () => store.Detections.PurgeAsync(before, limit, cancellationToken)),
             ("analysis changes", () => store.AnalysisChanges.PurgeAsync(before, limit, cancellationToken)),
             ("topology history", () => PurgeHistoryAsync(clusters, before, limit, cancellationToken)),
             ("failed webhook deliveries", () => store.Deliveries.PurgeAsync(before, limit, cancellationToken)),
             ("tags", () => store.Tags.PurgeAsync(instances, limit, cancellationToken)),
-            ("agents", () =>
-                store.Agents.PurgeAsync(
-                    time.GetUtcNow().AddHours(-options.UnseenAgentForgetHours),
-                    limit,
-                    cancellationToken
-                )
-            ),
+            ("agents", () => PurgeAgentsAsync(limit, cancellationToken)),
             ("pools", () => PurgePoolsAsync(cancellationToken)),
             ("maintenance", () => PurgeMaintenanceAsync(cancellationToken)),
             ("keys of primaries", () => PurgePrimaryKeysAsync(clusters, cancellationToken)),
-            ("rolling restarts", () => store.Restarts.PurgeAsync(clusters, limit, cancellationToken)),
-            ("jobs", () => store.Jobs.PurgeAsync(clusters, before, limit, cancellationToken)),
+            ("rolling restarts", () =>
+                store.Restarts.PurgeAsync(restart => !clusters.Contains(restart.ClusterId), limit, cancellationToken)
+            ),
+            ("jobs", () => PurgeJobsAsync(clusters, before, limit, cancellationToken)),
             ("routes", () => store.Routes.PurgeAsync(clusters, limit, cancellationToken)),
             ("decisions", () => PurgeDecisionsAsync(clusters, before, limit, cancellationToken)),
         ];
@@ -134,6 +130,36 @@ public sealed class Purge(FleetStore store, Ham4DbOptions options, TimeProvider 
         {
             await store.TopologyHistory.SaveHeadAsync(head with { FirstAt = firstAt }, cancellationToken);
         }
+    }
+
+    private bool IsExpired(IdempotentCall call) => call.At + IdempotentCall.Retention < time.GetUtcNow();
+
+    private async Task<int> PurgeAgentsAsync(int limit, CancellationToken cancellationToken)
+    {
+        var before = time.GetUtcNow().AddHours(-options.UnseenAgentForgetHours);
+
+        // A manager that dies while it waits for a lease leaves its hold behind.
+        await store.AgentHolds.PurgeAsync(hold => hold.Until < before, limit, cancellationToken);
+        return await store.Agents.PurgeAsync(agent => agent.SeenAt < before, limit, cancellationToken);
+    }
+
+    // The latest drill of a cluster stays, because the check reports it.
+    private async Task<int> PurgeJobsAsync(
+        HashSet<string> clusters,
+        DateTimeOffset before,
+        int limit,
+        CancellationToken cancellationToken
+    )
+    {
+        var kept = (await store.Jobs.ListAsync(cancellationToken))
+            .Where(job => job.Drill is not null && clusters.Contains(job.ClusterId))
+            .GroupBy(job => job.ClusterId, (_, drills) => drills.MaxBy(job => job.At)!.Uid)
+            .ToHashSet();
+        return await store.Jobs.PurgeAsync(
+            job => job.EndedAt < before && !kept.Contains(job.Uid),
+            limit,
+            cancellationToken
+        );
     }
 
     private async Task<int> PurgePoolsAsync(CancellationToken cancellationToken)

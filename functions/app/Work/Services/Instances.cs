@@ -108,7 +108,7 @@ internal sealed class Instances(
         var left = await store.Directory.GetAsync(cancellationToken);
         if (left.All(other => other.ClusterId != entry.ClusterId))
         {
-            await store.Clusters.RemoveAsync(entry.ClusterId, cancellationToken);
+            await store.RemoveClusterAsync(entry.ClusterId, cancellationToken);
         }
     }
 
@@ -123,7 +123,7 @@ internal sealed class Instances(
         {
             await RemoveAsync(entry, cancellationToken);
         }
-        await store.Clusters.RemoveAsync(cluster.ClusterId, cancellationToken);
+        await store.RemoveClusterAsync(cluster.ClusterId, cancellationToken);
         await audit.WriteAsync(
             "forget-cluster",
             cluster.ClusterId,

@@ -60,8 +60,8 @@ internal sealed partial class Enrollment(
         await _reading.WaitAsync(cancellationToken);
         try
         {
-            var hosts = await store.Setups.ListHostsAsync(cancellationToken);
-            var clusters = await store.Setups.ListClustersAsync(cancellationToken);
+            var hosts = await store.Hosts.ListAsync(cancellationToken);
+            var clusters = await store.Setups.ListAsync(cancellationToken);
             options.Stored = new(
                 hosts,
                 clusters,
@@ -176,7 +176,7 @@ internal sealed partial class Enrollment(
             ManagerUrl = text,
             JoinedAt = time.GetUtcNow(),
         };
-        await store.Setups.ChangeHostAsync(
+        await store.Hosts.ChangeAsync(
             own.Name,
             now => now is null ? own : now with { ManagerUrl = text },
             cancellationToken

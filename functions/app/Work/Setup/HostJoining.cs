@@ -37,7 +37,7 @@ internal sealed class HostJoining(
 
         var settings = await enrollment.ReadSharedAsync(cancellationToken);
         var (certificate, expiry) = Issue(wanted with { Name = name });
-        await store.Setups.ChangeHostAsync(
+        await store.Hosts.ChangeAsync(
             name,
             known =>
             {
@@ -72,7 +72,7 @@ internal sealed class HostJoining(
             );
         }
 
-        await store.Setups.ChangeHostAsync(
+        await store.Hosts.ChangeAsync(
             name,
             now => now is null ? null : now with { RemovedAt = null },
             cancellationToken
@@ -92,7 +92,7 @@ internal sealed class HostJoining(
         }
 
         var (certificate, expiry) = Issue(host);
-        await store.Setups.ChangeHostAsync(
+        await store.Hosts.ChangeAsync(
             host.Name,
             now => now is null ? null : now with { CertificateExpiresAt = expiry },
             cancellationToken
@@ -103,14 +103,14 @@ internal sealed class HostJoining(
     /// <summary>From now on, managers refuse the host's token and do not discover its server.</summary>
     public async Task RevokeAsync(JoinedHost host, CancellationToken cancellationToken)
     {
-        await store.Setups.ChangeHostAsync(
+        await store.Hosts.ChangeAsync(
             host.Name,
             now => now! with { RemovedAt = now.RemovedAt ?? time.GetUtcNow(), PublicKey = "", TokenHash = "" },
             cancellationToken
         );
         if (options.Stored.ClusterOf(host.Name) is { } cluster)
         {
-            await store.Setups.ChangeClusterAsync(
+            await store.Setups.ChangeAsync(
                 cluster.Name,
                 now =>
                     now! with

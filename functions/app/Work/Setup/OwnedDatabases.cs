@@ -48,7 +48,7 @@ internal sealed partial class OwnedDatabases(
         }
 
         var secret = enrollment.Authority.Secrets;
-        var stored = await store.Setups.ChangeClusterAsync(
+        var stored = await store.Setups.ChangeAsync(
             name,
             now =>
                 now!.Databases.ContainsKey(database)

@@ -54,7 +54,7 @@ internal sealed class RouterJoining(
         if (!isDryRun)
         {
             await VerifyAsync(name, router, cancellationToken);
-            await store.Setups.ChangeClusterAsync(
+            await store.Setups.ChangeAsync(
                 name,
                 now => now! with { Routers = [.. now.Routers.Where(known => known.Host != host), router] },
                 cancellationToken
@@ -73,7 +73,7 @@ internal sealed class RouterJoining(
             .ToList();
         foreach (var cluster in served)
         {
-            await store.Setups.ChangeClusterAsync(
+            await store.Setups.ChangeAsync(
                 cluster.Name,
                 now => now! with { Routers = [.. now.Routers.Where(router => router.Host != host)] },
                 cancellationToken

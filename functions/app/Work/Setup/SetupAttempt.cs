@@ -33,7 +33,7 @@ internal sealed class SetupAttempt(
     /// <exception cref="RecoverySupersededException">Another attempt has completed this step.</exception>
     public async Task SaveAsync(Func<ManagedCluster, ManagedCluster> change)
     {
-        var saved = await store.Setups.ChangeClusterAsync(
+        var saved = await store.Setups.ChangeAsync(
             Cluster.Name,
             now => IsAtThisStep(now!.Run) ? change(now) : null,
             cancellationToken

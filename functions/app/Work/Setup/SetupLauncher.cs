@@ -20,7 +20,7 @@ internal sealed class SetupLauncher(
         var settings = await enrollment.ReadSharedAsync(cancellationToken);
         var isTaken = plan.Hosts.Exists(host => settings.ClusterOf(host) is { } other && other.Name != plan.Name);
         var run = plan.ToRun(random.NewId(), caller.Actor, time.GetUtcNow()) with { State = SetupState.Running };
-        var stored = await store.Setups.ChangeClusterAsync(
+        var stored = await store.Setups.ChangeAsync(
             plan.Name,
             now =>
                 isTaken || now?.Run.Uid != plan.Existing?.Run.Uid
@@ -56,7 +56,7 @@ internal sealed class SetupLauncher(
     /// <summary>Continues the changes whose manager has stopped.</summary>
     public async Task ResumeOrphansAsync(DurableTaskClient client, CancellationToken cancellationToken)
     {
-        var clusters = enrollment.IsEnabled ? await store.Setups.ListClustersAsync(cancellationToken) : [];
+        var clusters = enrollment.IsEnabled ? await store.Setups.ListAsync(cancellationToken) : [];
         foreach (var cluster in clusters.Where(IsOrphaned))
         {
             await LaunchAsync(cluster, client, cancellationToken);

@@ -221,12 +221,12 @@ public sealed class ClusterLimitTests
         await host.KillAsync(ScriptedFleet.Key("pay1"));
         await host.KillAsync(ScriptedFleet.Key("db1"));
         var (shop, pay) = (await ClusterAsync(host, "db1"), await ClusterAsync(host, "pay1"));
-        await host.Store.Clusters.SaveHeartbeatAsync(
+        await host.Store.Heartbeats.UpsertAsync(
             shop,
             new Heartbeat(DateTimeOffset.UtcNow, "near-by"),
             ApiHost.Cancellation
         );
-        await host.Store.Clusters.SaveHeartbeatAsync(
+        await host.Store.Heartbeats.UpsertAsync(
             pay,
             new Heartbeat(DateTimeOffset.UtcNow, "far-away"),
             ApiHost.Cancellation

@@ -107,7 +107,7 @@ public sealed class JoinTests : IAsyncLifetime
             ).Text,
             StringComparison.Ordinal
         );
-        Assert.DoesNotContain(await _host.Store.Setups.ListHostsAsync(ApiHost.Cancellation), host => !host.IsManager);
+        Assert.DoesNotContain(await _host.Store.Hosts.ListAsync(ApiHost.Cancellation), host => !host.IsManager);
     }
 
     [Theory]

@@ -66,13 +66,13 @@ public sealed class RequestGuardTests
         await host.AddClusterAsync("seen");
         var cluster = (await host.Store.GetClusterIdAsync((await host.AddClusterAsync("left"))[0]))!;
         await BecomesAsync(HttpStatusCode.OK);
-        await host.Store.Clusters.SaveHeartbeatAsync(
+        await host.Store.Heartbeats.UpsertAsync(
             cluster,
             new Heartbeat(DateTimeOffset.UtcNow.AddMinutes(-2), "gone"),
             ApiHost.Cancellation
         );
         await BecomesAsync(HttpStatusCode.ServiceUnavailable);
-        await host.Store.Clusters.SaveHeartbeatAsync(
+        await host.Store.Heartbeats.UpsertAsync(
             cluster,
             new Heartbeat(DateTimeOffset.UtcNow, "another"),
             ApiHost.Cancellation

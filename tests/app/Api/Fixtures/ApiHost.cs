@@ -216,7 +216,7 @@ internal sealed class ApiHost : IAsyncDisposable
                 );
             }
             await Store.Members.SaveAsync(cluster.Key, members, Cancellation);
-            await Store.Clusters.SaveHeartbeatAsync(cluster.Key, new Heartbeat(now, "test"), Cancellation);
+            await Store.Heartbeats.UpsertAsync(cluster.Key, new Heartbeat(now, "test"), Cancellation);
         }
     }
 

@@ -148,7 +148,7 @@ public sealed class AnswerTests
         );
         // The heartbeat alone says that all is as it was.
         Assert.False((await ClusterAsync(host, "shop")).GetProperty("isStale").GetBoolean());
-        await host.Store.Clusters.SaveHeartbeatAsync(id, new Heartbeat(then, "test"), ApiHost.Cancellation);
+        await host.Store.Heartbeats.UpsertAsync(id, new Heartbeat(then, "test"), ApiHost.Cancellation);
         Assert.True((await ClusterAsync(host, "shop")).GetProperty("isStale").GetBoolean());
         await host.ProbeAsync();
         Assert.False((await ClusterAsync(host, "shop")).GetProperty("isStale").GetBoolean());

@@ -122,9 +122,7 @@ public sealed class IdempotencyTests
         var first = await host.PostAsync(Operations + "?wait=60", Relocate, Key("k1"));
         _ = (await host.PostAsync(Operations + "?wait=60", """{"kind":"move-up","instance":"db3:3306"}""")).Raw;
 
-        var (call, _) = (
-            await host.Store.Calls.FindAsync(IdempotencyKey.Row("api", "k1"), ApiHost.Cancellation)
-        )!.Value;
+        var call = (await host.Store.Calls.FindAsync(IdempotencyKey.Row("api", "k1"), ApiHost.Cancellation))!;
         Assert.NotNull(
             await host.Store.Calls.TrySaveAsync(
                 IdempotencyKey.Row("api", "k2"),

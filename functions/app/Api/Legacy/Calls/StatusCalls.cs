@@ -54,7 +54,7 @@ internal sealed class StatusCalls(
                     $"the shared store has been unreachable since {since:u}; a local copy is used."
                 );
             }
-            var heartbeats = await store.Clusters.GetHeartbeatsAsync(call.Cancellation);
+            var heartbeats = await store.Heartbeats.ListByKeyAsync(call.Cancellation);
             var node = Node(heartbeats.Values.Select(h => (DateTimeOffset?)h.At).DefaultIfEmpty().Max());
             return LegacyAnswer.Ok("Application node is healthy", Health(node, error: null));
         }

@@ -94,7 +94,7 @@ internal sealed class CheckEndpoints(
         {
             lines.AddRange(
                 LastDrill.Check(
-                    await store.Jobs.ListAsync(record.ClusterId, cancellationToken),
+                    await store.ListJobsAsync(record.ClusterId, cancellationToken),
                     record.Alias.Length > 0 ? record.Alias : record.ClusterId,
                     protection.IsProtected && DrillSteps.AreSupported(topology)
                 )

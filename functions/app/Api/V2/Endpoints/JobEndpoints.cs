@@ -62,7 +62,7 @@ internal sealed class JobEndpoints(
     )
     {
         var cluster = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
-        var jobs = await store.Jobs.ListAsync(cluster.ClusterId, cancellationToken);
+        var jobs = await store.ListJobsAsync(cluster.ClusterId, cancellationToken);
         return TypedResults.Json(jobs.ConvertAll(JobView.Of), V2Json.Options);
     }
 

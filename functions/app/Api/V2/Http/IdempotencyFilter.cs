@@ -36,7 +36,7 @@ internal sealed class IdempotencyFilter(
         while (true)
         {
             var now = time.GetUtcNow();
-            var found = await store.Calls.FindAsync(row, http.RequestAborted);
+            var found = await store.Calls.FindRowAsync(row, http.RequestAborted);
             var version = found?.Version;
             var fresh = new IdempotentCall
             {
@@ -45,7 +45,7 @@ internal sealed class IdempotencyFilter(
                 At = now,
                 BusyUntil = now + BusyTime,
             };
-            if (found is { Call: var call } && call.At + IdempotentCall.Retention > now)
+            if (found is { Value: var call } && call.At + IdempotentCall.Retention > now)
             {
                 if (call.Fingerprint != fingerprint)
                 {
@@ -124,7 +124,7 @@ internal sealed class IdempotencyFilter(
             // What was accepted goes on, and is what the key stands for.
             if (await store.Accepted.FindAsync(call.Uid, CancellationToken.None) is null)
             {
-                await store.Calls.RemoveAsync(row, version, CancellationToken.None);
+                await store.Calls.TryRemoveAsync(row, version, CancellationToken.None);
             }
             throw;
         }

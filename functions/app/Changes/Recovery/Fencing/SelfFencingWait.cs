@@ -231,7 +231,7 @@ public sealed class SelfFencingWait(
         while (!hasReturned && !expiry.IsCompleted && end - time.GetSteadyNow() is { Ticks: > 0 } left)
         {
             // The hold is rewritten because it would end too early if the wall clock were set forward.
-            await store.Agents.SaveHoldAsync(new AgentHold(key, time.GetUtcNow() + left + Spare), cancellationToken);
+            await store.AgentHolds.SaveAsync(new AgentHold(key, time.GetUtcNow() + left + Spare), cancellationToken);
             var pause = Task.Delay(Poll, time, cancellationToken);
             var ping = engines.For(key).PingAsync(key, Poll, cancellationToken);
             await Task.WhenAny(Task.WhenAll(ping, pause), expiry);
@@ -239,7 +239,7 @@ public sealed class SelfFencingWait(
                 ping is { IsCompletedSuccessfully: true, Result.IsAlive: true } && !input.Request.ReplacesLiving;
         }
 
-        await store.Agents.RemoveHoldAsync(key, cancellationToken);
+        await store.AgentHolds.RemoveAsync(key, cancellationToken);
         if (expiry.IsCompleted)
         {
             // An error is no proof of the expiry.

@@ -6,7 +6,7 @@ namespace Ham4Db.Functions.Fleet;
 public sealed class DirectoryRepository(
     ITableStore store,
     MemberRepository members,
-    MeasurementRepository measurements,
+    TypedTable<PublishedMeasurements> measurements,
     ChangeFeedCache? changeFeed,
     PollingCache polling
 )
