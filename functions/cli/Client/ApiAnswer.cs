@@ -28,6 +28,9 @@ internal sealed record ApiAnswer(HttpStatusCode Status, string Text, JsonElement
         }
     }
 
+    /// <summary>An element of the body, as if it were the whole answer.</summary>
+    public ApiAnswer Part(JsonElement element) => new(Status, element.GetRawText(), element);
+
     /// <summary>The sentence of an envelope or of problem details; empty when there is none.</summary>
     public string Message => TextOf("Message") ?? TextOf("detail") ?? TextOf("title") ?? "";
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
 
@@ -19,8 +18,6 @@ internal sealed record CommandRun(
     bool AsJson
 )
 {
-    private static readonly TimeSpan LongestInterruption = TimeSpan.FromMinutes(1);
-
     /// <summary>Asks for a change that may take its time.</summary>
     public Task<ApiAnswer> ChangeAsync(string path, string remark, CancellationToken cancellationToken) =>
         AsJson
@@ -33,27 +30,12 @@ internal sealed record CommandRun(
             ? Api.PostAsync(path, json, cancellationToken)
             : Screen.SpinAsync(remark, () => Api.PostAsync(path, json, cancellationToken));
 
-    /// <summary>
-    /// Waits, and reads the progress of long work. That work continues while its change of the primary stops a store on the
-    /// same cluster, or while the manager restarts.
-    /// </summary>
-    public async Task<ApiAnswer> PollAsync(string path, TimeSpan interval, CancellationToken cancellationToken)
+    /// <summary>Prints lines for people. They are not wrapped, because commands and paths are copied from them.</summary>
+    public void Print(params IEnumerable<string> lines)
     {
-        var interruption = Stopwatch.StartNew();
-        while (true)
+        foreach (var line in AsJson ? [] : lines)
         {
-            await Task.Delay(interval, cancellationToken);
-            try
-            {
-                return await Api.GetAsync(path, cancellationToken);
-            }
-            catch (CliException failure)
-                when (failure.ExitCode is not (ExitCodes.Unauthorized or ExitCodes.Usage)
-                    && interruption.Elapsed < LongestInterruption
-                )
-            {
-                // The last failure is reported.
-            }
+            Environment.Output.WriteLine(SafeText.Clean(line));
         }
     }
 

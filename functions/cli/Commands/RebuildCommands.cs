@@ -80,12 +80,12 @@ internal static class RebuildCommands
                         );
                     }
 
-                    var follower = new SetupFollower(run, setup, SetupAction.Add, [host])
+                    var change = new SetupChange(run, setup, SetupAction.Add, [host])
                     {
                         IsConfirmed = run.Parsed.GetValue(confirm),
                         FromBackup = run.Parsed.GetValue(fromBackup),
                     };
-                    await follower.RunAsync(
+                    await change.RunAsync(
                         run.Parsed.GetValue(dryRun),
                         cancellationToken,
                         waits: !run.Parsed.GetValue(noWait)

@@ -1,5 +1,4 @@
 using Ham4Db.Cli.Client;
-using Ham4Db.Cli.Rendering;
 using Ham4Db.Core.Rebuilding;
 
 namespace Ham4Db.Cli.Commands;
@@ -7,8 +6,6 @@ namespace Ham4Db.Cli.Commands;
 /// <summary>Plans, starts and follows one rebuild.</summary>
 internal sealed class RebuildRun(CommandRun run, string path, string body)
 {
-    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(500);
-
     public async Task PlanAsync(bool isDryRun, CancellationToken cancellationToken)
     {
         var answer = await run.Api.PostAsync(path + "?dryRun=true", body, cancellationToken);
@@ -17,10 +14,10 @@ internal sealed class RebuildRun(CommandRun run, string path, string body)
         {
             await run.ShowAsync(answer, _ => { });
         }
-        Print(plan.Steps.Select((step, index) => $"{index + 1}. {step}"));
+        run.Print(plan.Steps.Select((step, index) => $"{index + 1}. {step}"));
         if (plan.Commands.Count > 0)
         {
-            Print(plan.Commands.Prepend($"# Check the paths, and run this as a script on {plan.Instance.Host}:"));
+            run.Print(plan.Commands.Prepend($"# Check the paths, and run this as a script on {plan.Instance.Host}:"));
         }
         if (plan.Refusals.Count > 0)
         {
@@ -28,41 +25,33 @@ internal sealed class RebuildRun(CommandRun run, string path, string body)
         }
         if (isDryRun && plan.NeedsConfirmation)
         {
-            Print($"{plan.Instance} holds data, so this needs --confirm.");
+            run.Print($"{plan.Instance} holds data, so this needs --confirm.");
         }
     }
 
     public async Task StartAsync(bool waits, CancellationToken cancellationToken)
     {
-        var answer = await run.Api.PostAsync(path, body, cancellationToken);
-        var rebuild = answer.Read<RebuildAnswerModel>().Rebuild!;
-        var json = answer.Json.GetProperty("rebuild");
-        Print($"Started {rebuild.Uid}. It continues without this command; see 'ham4db rebuilds'.");
-        var shown = "";
-        while (waits && rebuild.Phase != RebuildPhase.Ended)
+        var started = await run.Api.PostAsync(path, body, cancellationToken);
+        var answer = started.Part(started.Json.GetProperty("rebuild"));
+        var uid = answer.Read<RebuildModel>().Uid;
+        run.Print($"Started {uid}. It continues without this command; see 'ham4db rebuilds'.");
+        if (waits)
         {
-            answer = await run.PollAsync(path, Poll, cancellationToken);
-            var all = answer.Read<List<RebuildModel>>();
-            rebuild = all.Find(listed => listed.Uid == rebuild.Uid)
-                ?? throw new CliException(ExitCodes.NotFound, "The rebuild is no longer listed. See 'ham4db audit'.");
-            json = answer.Json[all.IndexOf(rebuild)];
-            Print(rebuild.Status == shown ? [] : [rebuild.Status]);
-            shown = rebuild.Status;
+            var follower = new WorkFollower(run, path) { Listed = (uid, "rebuild") };
+            answer = await follower.FollowAsync<RebuildModel>(
+                answer,
+                now => new(now.Phase != RebuildPhase.Ended, now.Status),
+                cancellationToken
+            );
         }
-        Print(rebuild.Notes);
-        await run.ShowAsync(answer with { Text = json.GetRawText() }, _ => { });
+
+        var rebuild = answer.Read<RebuildModel>();
+        run.Print(waits ? [rebuild.Status] : []);
+        run.Print(rebuild.Notes);
+        await run.ShowAsync(answer, _ => { });
         if (rebuild.Error.Length > 0)
         {
             throw new CliException(ExitCodes.Failed, rebuild.Error);
-        }
-    }
-
-    // Commands and paths are copied from the terminal, so lines are not wrapped.
-    private void Print(params IEnumerable<string> lines)
-    {
-        foreach (var line in run.AsJson ? [] : lines)
-        {
-            run.Environment.Output.WriteLine(SafeText.Clean(line));
         }
     }
 }

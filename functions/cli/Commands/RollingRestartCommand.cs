@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Ham4Db.Cli.Client;
-using Ham4Db.Cli.Rendering;
 
 namespace Ham4Db.Cli.Commands;
 
@@ -8,8 +7,6 @@ namespace Ham4Db.Cli.Commands;
 internal static class RollingRestartCommand
 {
     private const string Name = "rolling-restart";
-
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     public static Command Create(CliEnvironment environment)
     {
@@ -80,47 +77,40 @@ internal static class RollingRestartCommand
     {
         var answer = await run.PostAsync(PathOf(id) + "?dryRun=true", "{}", "Checking", cancellationToken);
         var plan = answer.Read<RestartModel>();
-        await run.ShowAsync(answer, _ => ShowSteps(run, plan, 0, plan.Steps.Count));
+        await run.ShowAsync(answer, _ => run.Print(ListSteps(plan)));
     }
 
     private static async Task CancelAsync(CommandRun run, string id, CancellationToken cancellationToken)
     {
         var answer = await run.PostAsync(PathOf(id) + "/cancel", "{}", "Canceling", cancellationToken);
-        await run.ShowAsync(answer, _ => Say(run, $"The rolling restart of {id} ends before the next server."));
+        await run.ShowAsync(answer, _ => run.Print($"The rolling restart of {id} ends before the next server."));
     }
 
     private static async Task StartAsync(CommandRun run, string id, CancellationToken cancellationToken)
     {
         await run.PostAsync(PathOf(id), "{}", "Checking", cancellationToken);
-        Say(run, $"The restart continues if this command ends. To follow it again: ham4db {Name} {id} --status");
+        run.Print($"The restart continues if this command ends. To follow it again: ham4db {Name} {id} --status");
         await FollowAsync(run, id, cancellationToken);
     }
 
     private static async Task FollowAsync(CommandRun run, string id, CancellationToken cancellationToken)
     {
-        var (shown, message) = (0, "");
-        var answer = await run.Api.GetAsync(PathOf(id), cancellationToken);
-        while (true)
-        {
-            var restart = answer.Read<RestartModel>();
-            var begun = Math.Min(restart.Completed + 1, restart.Steps.Count);
-            ShowSteps(run, restart, shown, begun);
-            if (restart.State != "running")
-            {
-                await run.ShowAsync(answer, _ => { });
-                ShowEnd(run, restart);
-                return;
-            }
-
-            if (restart.Message.Length > 0 && restart.Message != message)
-            {
-                Say(run, $"  Waiting: {restart.Message}");
-            }
-
-            (shown, message) = (begun, restart.Message);
-            answer = await run.PollAsync(PathOf(id), PollInterval, cancellationToken);
-        }
+        var first = await run.Api.GetAsync(PathOf(id), cancellationToken);
+        var last = await new WorkFollower(run, PathOf(id)).FollowAsync<RestartModel>(
+            first,
+            ProgressOf,
+            cancellationToken
+        );
+        await run.ShowAsync(last, _ => { });
+        ShowEnd(run, last.Read<RestartModel>());
     }
+
+    private static WorkProgress ProgressOf(RestartModel restart) =>
+        new(
+            restart.State == "running",
+            restart.Message.Length > 0 ? $"  Waiting: {restart.Message}" : "",
+            ListSteps(restart).Take(restart.Completed + 1)
+        );
 
     private static void ShowEnd(CommandRun run, RestartModel restart)
     {
@@ -130,16 +120,11 @@ internal static class RollingRestartCommand
             throw new CliException(ExitCodes.Failed, $"The rolling restart of {restart.ClusterId} {outcome}");
         }
 
-        Say(run, $"Every server of {restart.ClusterId} was restarted.");
+        run.Print($"Every server of {restart.ClusterId} was restarted.");
     }
 
-    private static void ShowSteps(CommandRun run, RestartModel restart, int from, int until)
-    {
-        for (var index = from; index < until; index++)
-        {
-            Say(run, $"{index + 1}/{restart.Steps.Count} {Describe(restart.Steps[index])}");
-        }
-    }
+    private static IEnumerable<string> ListSteps(RestartModel restart) =>
+        restart.Steps.Select((step, index) => $"{index + 1}/{restart.Steps.Count} {Describe(step)}");
 
     private static string Describe(RestartStepModel step) =>
         step.Action switch
@@ -152,12 +137,4 @@ internal static class RollingRestartCommand
             "switchover" => $"Switch over from {step.Instance} to a replica.",
             _ => $"{step.Action} {step.Instance}",
         };
-
-    private static void Say(CommandRun run, string text)
-    {
-        if (!run.AsJson)
-        {
-            run.Screen.Line(SafeText.Markup(text));
-        }
-    }
 }

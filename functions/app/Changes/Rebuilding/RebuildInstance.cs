@@ -10,22 +10,24 @@ public static class RebuildInstance
     /// <summary>The instance ID of a rebuild's orchestration.</summary>
     public static string InstanceId(RebuildId id) => $"rebuild:{new DurableKey(id.Uid, id.Generation)}";
 
-    /// <summary>Takes one step and continues with an empty history, because a copy can take days.</summary>
+    /// <summary>Drives a rebuild. If this orchestration is lost, the cluster's monitor starts another.</summary>
     [Function(DurableNames.RebuildInstance)]
-    public static async Task RunAsync([OrchestrationTrigger] TaskOrchestrationContext context)
+    public static Task RunAsync([OrchestrationTrigger] TaskOrchestrationContext context)
     {
         var id = context.GetInput<RebuildId>()!;
-        // If the activity throws, the cluster's monitor starts this orchestration again.
+        return WorkLoop.RunAsync(context, id, () => StepAsync(context, id));
+    }
+
+    // The record is part of the cluster's state, so that it excludes recoveries. Only the entity may write that.
+    private static async Task<TimeSpan?> StepAsync(TaskOrchestrationContext context, RebuildId id)
+    {
         var rebuild = await context.CallActivityAsync<RebuildRecord?>(DurableNames.RebuildStep, id);
         if (rebuild is null)
         {
-            return;
+            return null;
         }
+
         await new ClusterCalls(context, id.ClusterId).CallAsync(ClusterOperations.UpdateRebuild, rebuild);
-        if (rebuild.Progress.Length > 0)
-        {
-            await context.CreateTimer(context.CurrentUtcDateTime + Pause, CancellationToken.None);
-        }
-        context.ContinueAsNew(id);
+        return rebuild.Progress.Length > 0 ? Pause : TimeSpan.Zero;
     }
 }

@@ -10,7 +10,7 @@ namespace Ham4Db.Functions.Work;
 /// <summary>A drill orders one fault, and then only watches: the ordinary automatic path does everything else.</summary>
 internal sealed class DrillSteps(
     RestartChecks checks,
-    JobSwitchover switchovers,
+    WorkSwitchover switchovers,
     EngineRegistry engines,
     ManagerHeartbeats managers,
     FleetStore store,
@@ -57,14 +57,14 @@ internal sealed class DrillSteps(
     }
 
     /// <returns>The job after its current step.</returns>
-    public Task<Job> AdvanceAsync(Job job, Caller caller, CancellationToken cancellationToken) =>
-        job.Drill switch
+    public Task<Job> AdvanceAsync(WorkStep<Job> step) =>
+        step.Work.Drill switch
         {
-            null when managers.Uptime < WarmUp && !_hasFoundReady => Task.FromResult(job),
-            null => StrikeAsync(job, cancellationToken),
-            { Successor: null } drill => AwaitFailoverAsync(job, drill, cancellationToken),
-            { RepairMilliseconds: null } drill => AwaitRepairAsync(job, drill, caller, cancellationToken),
-            var drill => FinishAsync(job, drill, caller, cancellationToken),
+            null when managers.Uptime < WarmUp && !_hasFoundReady => Task.FromResult(step.Work),
+            null => StrikeAsync(step),
+            { Successor: null } drill => AwaitFailoverAsync(step.Work, drill, step.Cancellation),
+            { RepairMilliseconds: null } drill => AwaitRepairAsync(step.Work, drill, step.Caller, step.Cancellation),
+            var drill => FinishAsync(step.Work, drill, step.Caller, step.Cancellation),
         };
 
     private static string Seconds(long? milliseconds) =>
@@ -93,8 +93,9 @@ internal sealed class DrillSteps(
     }
 
     // The order is recorded first and never repeated, so that no drill causes a second failure.
-    private async Task<Job> StrikeAsync(Job job, CancellationToken cancellationToken)
+    private async Task<Job> StrikeAsync(WorkStep<Job> step)
     {
+        var (job, cancellationToken) = (step.Work, step.Cancellation);
         var view = await EnsureReadyAsync(job, cancellationToken);
         var primary = view.Topology.Primary!;
         var struck = job with
@@ -102,10 +103,7 @@ internal sealed class DrillSteps(
             Drill = new(primary.Key, time.GetUtcNow(), view.State.Epoch),
             Message = $"Waiting for the failover of {primary.Key}.",
         };
-        if (await store.Jobs.ChangeAsync(job.Uid, now => now == job ? struck : null, cancellationToken) is null)
-        {
-            return job;
-        }
+        await step.SaveAsync(now => now == job ? struck : throw new WorkSupersededException());
 
         var fault = job.Fault ?? DrillFault.Kill;
 
@@ -249,7 +247,14 @@ internal sealed class DrillSteps(
         {
             if (job.SwitchesBack && whyStay is null)
             {
-                primary = await switchovers.RunAsync(job, drill.Primary, caller, cancellationToken);
+                var outcome = await switchovers.RunAsync(
+                    job.Uid,
+                    job.ClusterId,
+                    drill.Primary,
+                    caller,
+                    cancellationToken
+                );
+                primary = outcome.RequireSuccessor();
             }
         }
         catch (OperationException exception)

@@ -1,18 +1,17 @@
 using Ham4Db.Functions.Fleet;
-using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Work;
 
 /// <summary>Runs the current step of a job and records its outcome. Every step can be repeated.</summary>
 internal sealed class JobDriver(
     DrillSteps drills,
-    JobSwitchover switchovers,
+    WorkSwitchover switchovers,
     RestartChecks restartChecks,
-    RestartLauncher restarts,
+    RestartRequests restarts,
     Audit audit,
     FleetStore store,
     TimeProvider time
-)
+) : IWorkDriver<Job>
 {
     /// <summary>Work that was meant for a quiet hour must not begin long after it.</summary>
     public static readonly TimeSpan LatestStart = TimeSpan.FromMinutes(15);
@@ -22,19 +21,9 @@ internal sealed class JobDriver(
     // A canceled job, or a step of the clock, is noticed after this time.
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
 
-    /// <returns>The time until the next step; null after the last.</returns>
-    public async Task<TimeSpan?> AdvanceAsync(
-        JobTicket ticket,
-        DurableTaskClient client,
-        CancellationToken cancellationToken
-    )
+    public async Task<TimeSpan> AdvanceAsync(WorkStep<Job> step)
     {
-        var job = await store.Jobs.FindAsync(ticket.Uid, cancellationToken);
-        if (job is null || !job.IsOpen() || job.Runner != ticket.Runner)
-        {
-            return null;
-        }
-
+        var job = step.Work;
         var wait = job.At - time.GetUtcNow();
         if (job.State == JobState.Scheduled && wait > TimeSpan.Zero)
         {
@@ -47,23 +36,17 @@ internal sealed class JobDriver(
             return Poll;
         }
 
-        var caller = new Caller(job.Actor, client);
-        var next = await RunStepAsync(job, caller, cancellationToken);
-        var saved = await store.Jobs.ChangeAsync(
-            job.Uid,
-            now => now?.Runner == job.Runner && now.State == job.State ? next : null,
-            cancellationToken
-        );
-        if (saved?.IsOpen() == false)
+        var next = await RunStepAsync(step);
+        await step.SaveAsync(_ => next);
+        if (!next.IsOpen())
         {
             await audit.WriteAsync(
                 "job",
                 job.ClusterId,
                 job.Drill?.Primary,
-                caller,
-                $"Job {job.Uid} ({job.Kind}) has ended. {saved.Message}"
+                step.Caller,
+                $"Job {job.Uid} ({job.Kind}) has ended. {next.Message}"
             );
-            return null;
         }
 
         return job.State == JobState.Scheduled ? TimeSpan.Zero : Poll;
@@ -73,13 +56,14 @@ internal sealed class JobDriver(
         job.Kind switch
         {
             JobKind.Drill => job.Drill is not null,
-            JobKind.Switchover => await switchovers.HasBegunAsync(job, cancellationToken),
+            JobKind.Switchover => await switchovers.HasBegunAsync(job.Uid, cancellationToken),
             _ => job.Message.Length > 0
                 || (await store.Restarts.FindAsync(job.ClusterId, cancellationToken))?.Uid == job.Uid,
         };
 
-    private async Task<Job> RunStepAsync(Job job, Caller caller, CancellationToken cancellationToken)
+    private async Task<Job> RunStepAsync(WorkStep<Job> step)
     {
+        var (job, caller, cancellationToken) = (step.Work, step.Caller, step.Cancellation);
         if (time.GetUtcNow() - job.At > LatestStart && !await HasActedAsync(job, cancellationToken))
         {
             return job.End(
@@ -98,15 +82,14 @@ internal sealed class JobDriver(
         {
             return job.Kind switch
             {
-                JobKind.Drill => await drills.AdvanceAsync(job, caller, cancellationToken),
+                JobKind.Drill => await drills.AdvanceAsync(step),
                 JobKind.Switchover => await SwitchOverAsync(job, caller, cancellationToken),
                 _ => await RestartAsync(job, caller, cancellationToken),
             };
         }
-        catch (Exception exception) when (exception is not (OperationCanceledException or StoreUnavailableException))
+        catch (Exception exception) when (step.IsFailedBy(exception))
         {
-            var latest = await store.Jobs.FindAsync(job.Uid, cancellationToken) ?? job;
-            return latest.End(JobState.Failed, exception.Message, time.GetUtcNow());
+            return step.Work.End(JobState.Failed, exception.Message, time.GetUtcNow());
         }
     }
 
@@ -126,8 +109,8 @@ internal sealed class JobDriver(
             }
         }
 
-        var successor = await switchovers.RunAsync(job, job.To, caller, cancellationToken);
-        return job.End(JobState.Succeeded, $"{successor} is the new primary.", time.GetUtcNow());
+        var outcome = await switchovers.RunAsync(job.Uid, job.ClusterId, job.To, caller, cancellationToken);
+        return job.End(JobState.Succeeded, $"{outcome.RequireSuccessor()} is the new primary.", time.GetUtcNow());
     }
 
     private async Task<Job> RestartAsync(Job job, Caller caller, CancellationToken cancellationToken)

@@ -8,7 +8,6 @@ namespace Ham4Db.Functions.Work;
 public sealed class UpkeepTimer(
     HousekeepingJob caretaker,
     Purge purge,
-    RestartLauncher restarts,
     Leadership lead,
     FleetStore store,
     IServiceProvider services
@@ -23,12 +22,10 @@ public sealed class UpkeepTimer(
         [DurableClient] DurableTaskClient client,
         FunctionContext context
     ) =>
-        lead.IsOurs
-            ? Task.WhenAll(
-                caretaker.RunAsync(client, context.CancellationToken),
-                ResumeOrphansAsync(client, context.CancellationToken)
-            )
-            : Task.CompletedTask;
+        Task.WhenAll(
+            lead.IsOurs ? caretaker.RunAsync(client, context.CancellationToken) : Task.CompletedTask,
+            ResumeOrphansAsync(client, context.CancellationToken)
+        );
 
     /// <summary>Removes old rows every hour, and old orchestrations that have ended.</summary>
     [Function("Purge")]
@@ -45,13 +42,25 @@ public sealed class UpkeepTimer(
         await purge.RunAsync(client, context.CancellationToken);
     }
 
+    // Every manager does this, because only it can see that one of its own orchestrations has ended early.
     // Without the shared store, a manager cannot tell whether another one drives the work.
-    private Task ResumeOrphansAsync(DurableTaskClient client, CancellationToken cancellationToken) =>
-        store.DetachedSince is null
-            ? Task.WhenAll(
-                restarts.ResumeOrphansAsync(client, cancellationToken),
-                services.GetRequiredService<JobLauncher>().ResumeOrphansAsync(client, cancellationToken),
-                services.GetRequiredService<SetupLauncher>().ResumeOrphansAsync(client, cancellationToken)
-            )
-            : Task.CompletedTask;
+    private async Task ResumeOrphansAsync(DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        if (store.DetachedSince is not null)
+        {
+            return;
+        }
+
+        // A setup needs the CA's secret, which not every manager has.
+        var maySetUp = services.GetRequiredService<Enrollment>().IsEnabled;
+        await Task.WhenAll(
+            ResumeAsync<RollingRestart>(),
+            ResumeAsync<Job>(),
+            maySetUp ? ResumeAsync<ManagedCluster>() : Task.CompletedTask
+        );
+
+        Task ResumeAsync<T>()
+            where T : class, ILongWork<T> =>
+            services.GetRequiredService<WorkRunner<T>>().ResumeOrphansAsync(client, cancellationToken);
+    }
 }

@@ -1,6 +1,4 @@
 using Ham4Db.Functions.Configuration;
-using Ham4Db.Functions.Fleet;
-using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Work;
 
@@ -8,43 +6,24 @@ namespace Ham4Db.Functions.Work;
 internal sealed class RestartDriver(
     RestartChecks checks,
     ServerRestart server,
-    Recoveries recoveries,
-    OperationRunner operations,
+    WorkSwitchover switchovers,
     Audit audit,
-    FleetStore store,
     Ham4DbOptions options,
     TimeProvider time,
     Random random
-)
+) : IWorkDriver<RollingRestart>
 {
     public const string AuditKind = "rolling-restart";
 
-    /// <returns>Whether another step follows.</returns>
-    public async Task<bool> AdvanceAsync(
-        RestartTicket ticket,
-        DurableTaskClient client,
-        CancellationToken cancellationToken
-    )
+    public async Task<TimeSpan> AdvanceAsync(WorkStep<RollingRestart> step)
     {
-        var restart = await store.Restarts.FindAsync(ticket.ClusterId, cancellationToken);
-        if (restart is not { State: RestartState.Running } || restart.Runner != ticket.Runner)
-        {
-            return false;
-        }
-
-        var timeout = TimeSpan.FromSeconds(options.RollingRestartTimeoutSeconds);
-        var run = new RestartRun(restart, new Caller(restart.Actor, client), store, timeout, time, cancellationToken);
+        var run = new RestartRun(step, TimeSpan.FromSeconds(options.RollingRestartTimeoutSeconds), time);
         try
         {
             await run.SaveAsync(now => now with { IsStepBegun = true });
             await RunStepAsync(run);
         }
-        catch (RecoveryStoppedException)
-        {
-            // The next call reads the record again.
-            return true;
-        }
-        catch (Exception exception) when (exception is not (OperationCanceledException or StoreUnavailableException))
+        catch (Exception exception) when (step.IsFailedBy(exception))
         {
             // A server that is left down must show in the health verdict.
             await server.EndDowntimeAsync(run);
@@ -52,8 +31,8 @@ internal sealed class RestartDriver(
         }
 
         var message = $"Step {run.Step.Action} has ended. State: {run.Restart.State}. {run.Restart.Message}";
-        await audit.WriteAsync(AuditKind, ticket.ClusterId, run.Step.Instance, run.Caller, message.TrimEnd());
-        return run.Restart.State == RestartState.Running;
+        await audit.WriteAsync(AuditKind, run.Restart.ClusterId, run.Step.Instance, run.Caller, message.TrimEnd());
+        return TimeSpan.Zero;
     }
 
     private static RollingRestart MoveBy(RollingRestart restart, int steps) =>
@@ -109,34 +88,21 @@ internal sealed class RestartDriver(
     private async Task SwitchOverAsync(RestartRun run)
     {
         var uid = run.Restart.SwitchoverUid;
-        var accepted = await store.Accepted.FindAsync(uid, run.Cancellation);
-        if (accepted is null)
+        if (!await switchovers.HasBegunAsync(uid, run.Cancellation))
         {
-            var view = await checks.ProbeAsync(run.Restart, run.Cancellation);
-            accepted = await recoveries.SwitchOverAsync(
-                view.Record,
-                designated: null,
-                isAutomatic: true,
-                budgetMilliseconds: null,
-                run.Caller,
-                run.Cancellation
-            );
+            // This throws if the primary has changed.
+            await checks.ProbeAsync(run.Restart, run.Cancellation);
         }
 
-        await recoveries.StartAsync(accepted, uid, run.Caller, run.Cancellation);
-        var result = await operations.WaitAsync(uid, limit: null, run.Caller.Client, run.Cancellation);
-        if (result?.Recovery?.Successor is { } successor)
-        {
-            await run.SaveAsync(now => MoveBy(now, 1) with { Primary = successor });
-        }
-        else if (run.WasInterrupted)
+        var outcome = await switchovers.RunAsync(uid, run.Restart.ClusterId, to: null, run.Caller, run.Cancellation);
+        if (outcome.Successor is null && run.WasInterrupted)
         {
             // A switchover whose manager stopped may be undone. It is tried again after another health check.
             await run.SaveAsync(now => MoveBy(now, -1) with { SwitchoverUid = random.NewId() });
+            return;
         }
-        else
-        {
-            throw OperationException.Refused($"The switchover failed. {string.Join(' ', result?.Errors ?? [])}");
-        }
+
+        var successor = outcome.RequireSuccessor();
+        await run.SaveAsync(now => MoveBy(now, 1) with { Primary = successor });
     }
 }

@@ -1,48 +1,27 @@
-using Ham4Db.Functions.Fleet;
-
 namespace Ham4Db.Functions.Work;
 
-/// <summary>One execution of a step, with its access to the stored record.</summary>
-internal sealed class RestartRun(
-    RollingRestart restart,
-    Caller caller,
-    FleetStore store,
-    TimeSpan timeout,
-    TimeProvider time,
-    CancellationToken cancellationToken
-)
+/// <summary>One execution of a step of a rolling restart, which may wait for up to a timeout.</summary>
+internal sealed class RestartRun(WorkStep<RollingRestart> step, TimeSpan timeout, TimeProvider time)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    public RollingRestart Restart { get; private set; } = restart;
+    public RollingRestart Restart => step.Work;
 
-    public RestartStep Step { get; } = restart.Steps[restart.Completed];
+    public RestartStep Step { get; } = step.Work.Steps[step.Work.Completed];
 
     /// <summary>An earlier execution began this step and did not complete it.</summary>
-    public bool WasInterrupted { get; } = restart.IsStepBegun;
+    public bool WasInterrupted { get; } = step.Work.IsStepBegun;
 
-    public Caller Caller => caller;
+    public Caller Caller => step.Caller;
 
     public TimeSpan Timeout => timeout;
 
-    public CancellationToken Cancellation => cancellationToken;
+    public CancellationToken Cancellation => step.Cancellation;
 
-    /// <exception cref="RecoverySupersededException">Another execution has taken over.</exception>
-    public async Task SaveAsync(Func<RollingRestart, RollingRestart> change)
-    {
-        var saved = await store.Restarts.ChangeAsync(
-            Restart.ClusterId,
-            now =>
-                now is { State: RestartState.Running }
-                && (now.Runner, now.Completed) == (Restart.Runner, Restart.Completed)
-                    ? change(now)
-                    : null,
-            cancellationToken
-        );
-        Restart = saved ?? throw new RecoverySupersededException("Another manager continues the rolling restart.");
-    }
+    /// <inheritdoc cref="WorkStep{T}.SaveAsync"/>
+    public Task SaveAsync(Func<RollingRestart, RollingRestart> change) => step.SaveAsync(change);
 
-    /// <exception cref="RecoverySupersededException">Another execution has taken over.</exception>
+    /// <exception cref="WorkSupersededException">Another execution has taken over.</exception>
     public Task EnsureInChargeAsync() => SaveAsync(now => now);
 
     /// <summary>Repeats an attempt until it returns no problem, and shows the problem in the meantime.</summary>
@@ -58,7 +37,7 @@ internal sealed class RestartRun(
                 throw OperationException.Refused(problem);
             }
 
-            await Task.Delay(PollInterval, time, cancellationToken);
+            await Task.Delay(PollInterval, time, Cancellation);
             await SaveAsync(now => now with { Message = problem });
             problem = await attempt();
         }

@@ -14,7 +14,7 @@ internal sealed class ClusterSteps(
     Naming naming,
     TopologyOperations operations,
     RestartChecks restarts,
-    RestartLauncher launcher,
+    RestartRequests restartRequests,
     SetupInspection inspection,
     TopologyReader topologies,
     FleetReader reader,
@@ -106,7 +106,6 @@ internal sealed class ClusterSteps(
             plan = await restarts.PlanAsync(clusterId, attempt.Caller.Actor, attempt.Cancellation) with
             {
                 Uid = attempt.Uid,
-                State = RestartState.Running,
             };
         }
         catch (OperationException exception)
@@ -115,16 +114,7 @@ internal sealed class ClusterSteps(
             throw SetupAttempt.NotYet(exception.Message);
         }
 
-        var started = await store.Restarts.ChangeAsync(
-            clusterId,
-            now => now?.State == RestartState.Running || now?.Uid == plan.Uid ? null : plan,
-            attempt.Cancellation
-        );
-        if (started is not null)
-        {
-            await launcher.LaunchAsync(started, attempt.Caller.Client, attempt.Cancellation);
-        }
-
+        await restartRequests.StartAsync(plan, attempt.Caller.Client, attempt.Cancellation);
         return "The rolling restart has started.";
     }
 

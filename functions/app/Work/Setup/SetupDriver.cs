@@ -1,6 +1,4 @@
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Fleet;
-using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Work;
 
@@ -10,59 +8,25 @@ internal sealed class SetupDriver(
     AccountSteps accounts,
     HostSteps hosts,
     ClusterSteps clusters,
-    FleetStore store,
     Audit audit,
     TimeProvider time
-)
+) : IWorkDriver<ManagedCluster>
 {
     public const string AuditKind = "setup";
 
-    private const int PauseSeconds = 1;
-
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    /// <returns>The seconds until the next attempt; null if the change has ended.</returns>
-    public async Task<int?> AdvanceAsync(
-        SetupTicket ticket,
-        DurableTaskClient client,
-        CancellationToken cancellationToken
-    )
+    public async Task<TimeSpan> AdvanceAsync(WorkStep<ManagedCluster> step)
     {
-        try
-        {
-            var settings = await enrollment.ReadSharedAsync(cancellationToken);
-            if (
-                settings.FindCluster(ticket.Name) is not { Run.State: SetupState.Running } cluster
-                || cluster.Run.Uid != ticket.Uid
-            )
-            {
-                return null;
-            }
-
-            return await AttemptAsync(
-                new(cluster, settings, new Caller(cluster.Run.Actor, client), store, cancellationToken)
-            );
-        }
-        catch (Exception exception) when (exception is RecoveryStoppedException or StoreUnavailableException)
-        {
-            return PauseSeconds;
-        }
-    }
-
-    private static bool MayPass(Exception exception) =>
-        exception
-            is InstanceUnreachableException
-                or OperationException { Error: OperationError.Conflict or OperationError.Unreachable };
-
-    private async Task<int?> AttemptAsync(SetupAttempt attempt)
-    {
+        var attempt = new SetupAttempt(step, await enrollment.ReadSharedAsync(step.Cancellation));
         try
         {
             if (await RunAsync(attempt) is { } progress)
             {
                 // A copy or a rolling restart has its own limits.
                 await attempt.SaveRunAsync(run => Touch(run, progress) with { StepStartedAt = time.GetUtcNow() });
-                return PauseSeconds;
+                return Pause;
             }
 
             await attempt.SaveAsync(Complete);
@@ -71,11 +35,9 @@ internal sealed class SetupDriver(
             when (MayPass(exception) && time.GetUtcNow() - attempt.Cluster.Run.StepStartedAt < Patience)
         {
             await attempt.SaveRunAsync(run => Touch(run, exception.Message));
-            return PauseSeconds;
+            return Pause;
         }
-        catch (Exception exception)
-            when (exception is not (OperationCanceledException or StoreUnavailableException or RecoveryStoppedException)
-            )
+        catch (Exception exception) when (step.IsFailedBy(exception))
         {
             await attempt.SaveRunAsync(run => Touch(run, exception.Message) with { State = SetupState.Failed });
         }
@@ -90,8 +52,13 @@ internal sealed class SetupDriver(
             $"{attempt.Cluster.Name}: {attempt.Step.Description} {outcome}"
         );
         await enrollment.ReadAsync(attempt.Cancellation);
-        return ended.State == SetupState.Running ? 0 : null;
+        return TimeSpan.Zero;
     }
+
+    private static bool MayPass(Exception exception) =>
+        exception
+            is InstanceUnreachableException
+                or OperationException { Error: OperationError.Conflict or OperationError.Unreachable };
 
     /// <returns>What a long step is doing; null once the step is done.</returns>
     private async Task<string?> RunAsync(SetupAttempt attempt)

@@ -17,8 +17,7 @@ internal static class SetupServices
             .AddSingleton<HostSurvey>()
             .AddSingleton<ManagedMembers>()
             .AddSingleton<SetupPlanner>()
-            .AddSingleton<SetupLauncher>()
-            .AddSingleton<SetupDriver>()
+            .AddSingleton<SetupRequests>()
             .AddSingleton<AccountSteps>()
             .AddSingleton<HostSteps>()
             .AddSingleton<ClusterSteps>();

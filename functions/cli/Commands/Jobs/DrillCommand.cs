@@ -1,15 +1,12 @@
 using System.CommandLine;
 using System.Text.Json;
 using Ham4Db.Cli.Client;
-using Ham4Db.Cli.Rendering;
 
 namespace Ham4Db.Cli.Commands;
 
 /// <summary><c>drill</c>: rehearses a real failover.</summary>
 internal static class DrillCommand
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
-
     public static Command Create(CliEnvironment environment)
     {
         var cluster = ClusterArgument.Create("The cluster.");
@@ -60,7 +57,7 @@ internal static class DrillCommand
 
                 await (
                     body.at is null
-                        ? FollowAsync(run, parsed.GetRequiredValue(cluster), answer.Read<JobModel>(), cancellationToken)
+                        ? FollowAsync(run, parsed.GetRequiredValue(cluster), answer, cancellationToken)
                         : ScheduleCommand.ShowAddedAsync(run, answer)
                 );
             }
@@ -70,35 +67,25 @@ internal static class DrillCommand
     private static async Task FollowAsync(
         CommandRun run,
         string cluster,
-        JobModel job,
+        ApiAnswer started,
         CancellationToken cancellationToken
     )
     {
-        Say($"The drill continues if this command ends. See 'ham4db schedule list {cluster}'.");
-        while (true)
+        run.Print($"The drill continues if this command ends. See 'ham4db schedule list {cluster}'.");
+        var job = started.Read<JobModel>();
+        var follower = new WorkFollower(run, ScheduleCommand.PathOf(job.ClusterId)) { Listed = (job.Uid, "drill") };
+        var ended = await follower.FollowAsync<JobModel>(
+            started,
+            now => new(now.State is "scheduled" or "running", now.Message),
+            cancellationToken
+        );
+        await run.ShowAsync(ended, _ => { });
+        job = ended.Read<JobModel>();
+        if (job.State != "succeeded")
         {
-            var answer = await run.PollAsync(ScheduleCommand.PathOf(job.ClusterId), PollInterval, cancellationToken);
-            var all = answer.Read<List<JobModel>>();
-            var shown = job.Message;
-            job = all.Find(listed => listed.Uid == job.Uid)
-                ?? throw new CliException(ExitCodes.NotFound, "The drill is no longer listed. See 'ham4db audit'.");
-            if (job.State is not ("scheduled" or "running"))
-            {
-                await run.ShowAsync(answer with { Text = answer.Json[all.IndexOf(job)].GetRawText() }, _ => { });
-                Say(
-                    job.State == "succeeded"
-                        ? job.Message
-                        : throw new CliException(ExitCodes.Failed, $"The drill did not succeed. {job.Message}")
-                );
-                return;
-            }
-
-            if (job.Message != shown)
-            {
-                Say(job.Message);
-            }
+            throw new CliException(ExitCodes.Failed, $"The drill did not succeed. {job.Message}");
         }
 
-        void Say(string text) => RowsView.Lines(run.Screen, run.AsJson ? [] : [text]);
+        run.Print(job.Message);
     }
 }

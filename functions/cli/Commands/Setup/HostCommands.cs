@@ -102,7 +102,7 @@ internal static class HostCommands
             {
                 var name = run.Parsed.GetRequiredValue(host).ToLowerInvariant();
                 var cluster = run.Parsed.GetValue(router) ? null : await FindClusterAsync(run, name, cancellationToken);
-                var follower = new SetupFollower(run, cluster ?? "", SetupAction.Remove, [name]);
+                var change = new SetupChange(run, cluster ?? "", SetupAction.Remove, [name]);
                 if (cluster is null || !await IsMonitoredAsync(run, cluster, cancellationToken))
                 {
                     await run.Api.DeleteAsync(
@@ -112,10 +112,10 @@ internal static class HostCommands
                 }
                 else
                 {
-                    await follower.RunAsync(isDryRun: false, cancellationToken);
+                    await change.RunAsync(isDryRun: false, cancellationToken);
                 }
 
-                follower.Print($"{name} is removed. Stop its services, because nothing manages them now.");
+                run.Print($"{name} is removed. Stop its services, because nothing manages them now.");
             }
         );
     }
@@ -127,7 +127,7 @@ internal static class HostCommands
         CancellationToken cancellationToken
     )
     {
-        var setup = await run.Api.ReadAsync<SetupView>(SetupFollower.PathOf(cluster), cancellationToken);
+        var setup = await run.Api.ReadAsync<SetupView>(SetupChange.PathOf(cluster), cancellationToken);
         var clusters = await run.Api.GetAsync(ApiClient.Path("v2", "clusters"), cancellationToken);
         return setup.State != SetupState.Failed
             || clusters.Json.EnumerateArray().Any(listed => listed.GetProperty("alias").GetString() == cluster);
@@ -150,7 +150,7 @@ internal static class HostCommands
 
         foreach (var cluster in hosts.Select(host => host.Cluster).Where(cluster => cluster.Length > 0).Distinct())
         {
-            var setup = await run.Api.ReadAsync<SetupView>(SetupFollower.PathOf(cluster), cancellationToken);
+            var setup = await run.Api.ReadAsync<SetupView>(SetupChange.PathOf(cluster), cancellationToken);
             if (setup is { Action: SetupAction.Remove, State: not SetupState.Succeeded } && setup.Hosts.Contains(name))
             {
                 return cluster;

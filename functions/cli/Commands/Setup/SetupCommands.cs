@@ -41,7 +41,7 @@ internal static class SetupCommands
     ) =>
         (
             await api.PostAsync(
-                $"{SetupFollower.PathOf(cluster)}/databases",
+                $"{SetupChange.PathOf(cluster)}/databases",
                 new JsonObject { ["name"] = name }.ToJsonString(),
                 cancellationToken
             )
@@ -105,14 +105,14 @@ internal static class SetupCommands
             async (run, cancellationToken) =>
             {
                 var cluster = run.Parsed.GetRequiredValue(name);
-                var follower = new SetupFollower(
+                var change = new SetupChange(
                     run,
                     cluster,
                     action,
                     run.Parsed.GetValue(hosts) ?? [],
                     run.Parsed.GetValue(whenTooFew)
                 );
-                var view = await follower.RunAsync(run.Parsed.GetValue(dryRun), cancellationToken);
+                var view = await change.RunAsync(run.Parsed.GetValue(dryRun), cancellationToken);
                 if (run.Parsed.GetValue(dryRun))
                 {
                     return;
@@ -122,7 +122,7 @@ internal static class SetupCommands
                     .Where(host => host.Cluster == cluster)
                     .ToList();
                 var state = members.Count(host => host.Kind == "database") > 2 ? "protected" : "ready";
-                follower.Print($"{cluster} is {(view.Steps.Count == StepsThatVerify ? "already " : "")}{state}.");
+                run.Print($"{cluster} is {(view.Steps.Count == StepsThatVerify ? "already " : "")}{state}.");
                 if (run.Parsed.GetValue(database) is { } wanted)
                 {
                     await ShowUrlAsync(run, await EnsureDatabaseAsync(run.Api, cluster, wanted, cancellationToken));
@@ -130,7 +130,7 @@ internal static class SetupCommands
 
                 if (!members.Exists(host => host.Kind == "router"))
                 {
-                    follower.Print(
+                    run.Print(
                         $"Next, on a host with HAProxy: ham4db router add {cluster} --haproxy --manager MANAGER --token TOKEN"
                     );
                 }
@@ -162,9 +162,9 @@ internal static class SetupCommands
             [name, dryRun],
             async (run, cancellationToken) =>
             {
-                var follower = new SetupFollower(run, run.Parsed.GetRequiredValue(name), SetupAction.Rotate, []);
-                await follower.RunAsync(run.Parsed.GetValue(dryRun), cancellationToken);
-                follower.Print(run.Parsed.GetValue(dryRun) ? [] : ["The old passwords no longer work."]);
+                var change = new SetupChange(run, run.Parsed.GetRequiredValue(name), SetupAction.Rotate, []);
+                await change.RunAsync(run.Parsed.GetValue(dryRun), cancellationToken);
+                run.Print(run.Parsed.GetValue(dryRun) ? [] : ["The old passwords no longer work."]);
             }
         );
     }

@@ -91,7 +91,7 @@ internal static class ShareCommand
 
     private static async Task<string> CreateAsync(ApiClient api, string cluster, CancellationToken cancellationToken)
     {
-        var setup = await api.ReadAsync<SetupView>(SetupFollower.PathOf(cluster), cancellationToken);
+        var setup = await api.ReadAsync<SetupView>(SetupChange.PathOf(cluster), cancellationToken);
         if (setup.State == SetupState.Running)
         {
             throw new CliException(

@@ -126,8 +126,13 @@ public sealed class OutdatedJobTests
     {
         var taken = job with { State = JobState.Running, Runner = "test" };
         await host.Store.Jobs.ChangeAsync(job.Uid, _ => taken, ApiHost.Cancellation);
-        await host.Service<JobDriver>()
-            .AdvanceAsync(new(job.Uid, taken.Runner), host.Service<DurableTaskClient>(), ApiHost.Cancellation);
+        await host.Service<WorkRunner<Job>>()
+            .StepAsync(
+                new(job.Uid, taken.Runner),
+                host.Service<IWorkDriver<Job>>(),
+                host.Service<DurableTaskClient>(),
+                ApiHost.Cancellation
+            );
         return Assert.Single(await host.Store.Jobs.ListAsync(ApiHost.Cancellation));
     }
 }

@@ -13,7 +13,7 @@ internal sealed class JobEndpoints(
     FleetLookup lookup,
     FleetStore store,
     DrillSteps drills,
-    JobLauncher launcher,
+    WorkRunner<Job> runner,
     Audit audit,
     TimeProvider time
 ) : IEndpointGroup
@@ -116,7 +116,7 @@ internal sealed class JobEndpoints(
             caller,
             $"Job {job.Uid} ({job.Kind}) is scheduled for {job.At:u}."
         );
-        await launcher.LaunchAsync(stored!, caller.Client, CancellationToken.None);
+        await runner.ClaimAsync(stored!, caller.Client, CancellationToken.None);
         return Show(stored!);
     }
 
@@ -128,16 +128,13 @@ internal sealed class JobEndpoints(
     )
     {
         var cluster = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
-        var job = await store.Jobs.ChangeAsync(
-            uid,
-            now => now?.ClusterId == cluster.ClusterId ? Cancel(now) : null,
-            cancellationToken
-        ) ?? throw OperationException.NotFound($"The cluster has no job {uid}.");
-        if (job.State != JobState.Canceled)
+        if ((await store.Jobs.FindAsync(uid, cancellationToken))?.ClusterId != cluster.ClusterId)
         {
-            throw OperationException.Refused($"Job {uid} has begun or ended, so it cannot be canceled.");
+            throw OperationException.NotFound($"The cluster has no job {uid}.");
         }
 
+        var job = await runner.CancelAsync(uid, context.Caller().Actor, cancellationToken)
+            ?? throw OperationException.Refused($"Job {uid} has begun or ended, so it cannot be canceled.");
         await audit.WriteAsync(
             "job",
             job.ClusterId,
@@ -146,11 +143,6 @@ internal sealed class JobEndpoints(
             $"Job {uid} ({job.Kind}) was canceled."
         );
         return Show(job);
-
-        Job Cancel(Job now) =>
-            now.State == JobState.Scheduled
-                ? now.End(JobState.Canceled, $"{context.Caller().Actor} canceled it.", time.GetUtcNow())
-                : now;
     }
 
     private async Task<InstanceKey?> FindMemberAsync(

@@ -13,7 +13,8 @@ internal sealed class RollingRestartEndpoints(
     FleetLookup lookup,
     FleetStore store,
     RestartChecks checks,
-    RestartLauncher launcher,
+    RestartRequests requests,
+    WorkRunner<RollingRestart> runner,
     Audit audit
 ) : IEndpointGroup
 {
@@ -70,7 +71,7 @@ internal sealed class RollingRestartEndpoints(
             return Show(plan);
         }
 
-        var restart = await launcher.StartAsync(plan, caller.Client, cancellationToken);
+        var restart = await requests.StartAsync(plan, caller.Client, cancellationToken);
         if (restart.Uid == plan.Uid)
         {
             await audit.WriteAsync(
@@ -92,11 +93,8 @@ internal sealed class RollingRestartEndpoints(
     )
     {
         var cluster = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
-        var restart = await store.Restarts.ChangeAsync(
-            cluster.ClusterId,
-            now => now is { State: RestartState.Running } ? now with { IsCancelRequested = true } : null,
-            cancellationToken
-        ) ?? throw OperationException.Refused("No rolling restart is running.");
+        var restart = await runner.CancelAsync(cluster.ClusterId, context.Caller().Actor, cancellationToken)
+            ?? throw OperationException.Refused("No rolling restart is running.");
         await audit.WriteAsync(
             RestartDriver.AuditKind,
             restart.ClusterId,

@@ -11,7 +11,8 @@ namespace Ham4Db.Functions.Api;
 internal sealed class SetupEndpoints(
     Enrollment enrollment,
     SetupPlanner planner,
-    SetupLauncher launcher,
+    SetupRequests requests,
+    WorkRunner<ManagedCluster> runner,
     OwnedDatabases databases,
     Audit audit,
     Ham4DbOptions options,
@@ -90,7 +91,7 @@ internal sealed class SetupEndpoints(
             { State: SetupState.Running } running
         )
         {
-            await launcher.ResumeOrphansAsync(caller.Client, cancellationToken);
+            await runner.ResumeOrphansAsync(caller.Client, cancellationToken);
             return running.Action == action && running.Named.SequenceEqual(hosts)
                 ? Show(SetupView.Of(name, running))
                 : throw new OperationException(
@@ -120,7 +121,7 @@ internal sealed class SetupEndpoints(
         }
 
         return plan.Refusals.Count == 0
-            ? Show(SetupView.Of(name, await launcher.StartAsync(plan, caller, cancellationToken)))
+            ? Show(SetupView.Of(name, await requests.StartAsync(plan, caller, cancellationToken)))
             : throw OperationException.Refused(string.Join('\n', plan.Refusals));
     }
 

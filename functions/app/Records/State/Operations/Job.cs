@@ -3,7 +3,7 @@ using Ham4Db.Core.Ports;
 namespace Ham4Db.Functions.Records;
 
 /// <summary>A drill, a switchover or a rolling restart that begins at a given time. Any manager can continue it.</summary>
-public sealed record Job : StoredRecord
+public sealed record Job : StoredRecord, ILongWork<Job>
 {
     /// <summary>Its ID, which is also that of its switchover or rolling restart.</summary>
     public required string Uid { get; init; }
@@ -50,6 +50,10 @@ public sealed record Job : StoredRecord
     /// <summary>The manager that started that orchestration.</summary>
     public string Manager { get; init; } = "";
 
+    string ILongWork<Job>.Key => Uid;
+
+    string? ILongWork<Job>.Position => IsOpen() ? $"{State}" : null;
+
     /// <summary>Whether it is scheduled or running.</summary>
     public bool IsOpen() => State is JobState.Scheduled or JobState.Running;
 
@@ -60,5 +64,15 @@ public sealed record Job : StoredRecord
             State = state,
             Message = message,
             EndedAt = now,
+        };
+
+    Job ILongWork<Job>.AssignTo(string runner, string manager) => this with { Runner = runner, Manager = manager };
+
+    Job? ILongWork<Job>.Cancel(string actor, DateTimeOffset now) =>
+        State switch
+        {
+            JobState.Scheduled => End(JobState.Canceled, $"{actor} canceled it.", now),
+            JobState.Canceled => this,
+            _ => null,
         };
 }

@@ -1,7 +1,7 @@
 namespace Ham4Db.Functions.Records;
 
 /// <summary>The latest rolling restart of a cluster. Any manager can continue it from this record.</summary>
-public sealed record RollingRestart : StoredRecord
+public sealed record RollingRestart : StoredRecord, ILongWork<RollingRestart>
 {
     /// <summary>The cluster.</summary>
     public required string ClusterId { get; init; }
@@ -41,4 +41,18 @@ public sealed record RollingRestart : StoredRecord
 
     /// <summary>The manager that started that orchestration.</summary>
     public string Manager { get; init; } = "";
+
+    string ILongWork<RollingRestart>.Key => ClusterId;
+
+    string? ILongWork<RollingRestart>.Position => State == RestartState.Running ? $"{Uid}/{Completed}" : null;
+
+    RollingRestart ILongWork<RollingRestart>.AssignTo(string runner, string manager) =>
+        this with
+        {
+            Runner = runner,
+            Manager = manager,
+        };
+
+    RollingRestart? ILongWork<RollingRestart>.Cancel(string actor, DateTimeOffset now) =>
+        State == RestartState.Running ? this with { IsCancelRequested = true } : null;
 }

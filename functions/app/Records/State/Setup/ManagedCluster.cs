@@ -3,7 +3,7 @@ using Ham4Db.Core.Planning;
 namespace Ham4Db.Functions.Records;
 
 /// <summary>A cluster that <c>create</c> or <c>protect</c> has set up. The record replaces its configuration.</summary>
-public sealed record ManagedCluster : StoredRecord
+public sealed record ManagedCluster : StoredRecord, ILongWork<ManagedCluster>
 {
     /// <summary>Its alias.</summary>
     public required string Name { get; init; }
@@ -34,6 +34,25 @@ public sealed record ManagedCluster : StoredRecord
 
     /// <summary>The running or latest change.</summary>
     public required SetupRun Run { get; init; }
+
+    string ILongWork<ManagedCluster>.Key => Name;
+
+    string ILongWork<ManagedCluster>.Actor => Run.Actor;
+
+    string? ILongWork<ManagedCluster>.Position => Run.State == SetupState.Running ? $"{Run.Uid}/{Run.Completed}" : null;
+
+    string ILongWork<ManagedCluster>.Runner => Run.Runner;
+
+    string ILongWork<ManagedCluster>.Manager => Run.Manager;
+
+    ManagedCluster ILongWork<ManagedCluster>.AssignTo(string runner, string manager) =>
+        this with
+        {
+            Run = Run with { Runner = runner, Manager = manager },
+        };
+
+    // No step of a setup is a safe place to stop. A step that cannot succeed fails the change.
+    ManagedCluster? ILongWork<ManagedCluster>.Cancel(string actor, DateTimeOffset now) => null;
 }
 
 /// <summary>An HAProxy that <c>router add</c> has configured.</summary>

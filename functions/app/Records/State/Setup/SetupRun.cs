@@ -44,6 +44,12 @@ public sealed record SetupRun : StoredRecord
 
     /// <summary>When a manager last worked on it (UTC).</summary>
     public DateTimeOffset UpdatedAt { get; init; }
+
+    /// <summary>The ID of the orchestration that drives it.</summary>
+    public string Runner { get; init; } = "";
+
+    /// <summary>The manager that started that orchestration.</summary>
+    public string Manager { get; init; } = "";
 }
 
 /// <summary>One step.</summary>

@@ -1,14 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Ham4Db.Cli.Client;
-using Ham4Db.Cli.Rendering;
 using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Records;
 
 namespace Ham4Db.Cli.Commands.Setup;
 
 /// <summary>Plans, starts and follows one change of a cluster's setup.</summary>
-internal sealed class SetupFollower(
+internal sealed class SetupChange(
     CommandRun run,
     string name,
     SetupAction action,
@@ -16,7 +15,8 @@ internal sealed class SetupFollower(
     string? whenTooFew = null
 )
 {
-    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(500);
+    // Most steps wait for a moment, and saying why would only alarm.
+    private static readonly TimeSpan RemarkDelay = TimeSpan.FromSeconds(10);
 
     // An older manager rejects a property that it does not know.
     private static readonly JsonSerializerOptions WithoutNulls = new()
@@ -54,14 +54,19 @@ internal sealed class SetupFollower(
         );
         var view = answer.Read<SetupView>();
         var follows = !isDryRun && waits;
-        Print(follows ? [] : view.Steps.Select((step, index) => $"{index + 1}. {step}"));
+        run.Print(follows ? [] : view.Steps.Select((step, index) => $"{index + 1}. {step}"));
         if (follows)
         {
-            answer = await FollowAsync(answer, cancellationToken);
+            var follower = new WorkFollower(run, PathOf(name))
+            {
+                SkippedSteps = view.Completed,
+                RemarkDelay = RemarkDelay,
+            };
+            answer = await follower.FollowAsync<SetupView>(answer, ProgressOf, cancellationToken);
             view = answer.Read<SetupView>();
         }
 
-        Print(view.Notes);
+        run.Print(view.Notes);
         await run.ShowAsync(answer, _ => { });
         if (view.Refusals.Count > 0)
         {
@@ -79,43 +84,10 @@ internal sealed class SetupFollower(
         return view;
     }
 
-    // Commands and paths are copied from the terminal, so lines are not wrapped.
-    public void Print(params IEnumerable<string> lines)
-    {
-        foreach (var line in run.AsJson ? [] : lines)
-        {
-            run.Environment.Output.WriteLine(SafeText.Clean(line));
-        }
-    }
-
-    private async Task<ApiAnswer> FollowAsync(ApiAnswer answer, CancellationToken cancellationToken)
-    {
-        const int PollsBeforeRemark = 20;
-        var view = answer.Read<SetupView>();
-        var shown = view.Completed;
-        var remark = "";
-        for (var polls = 1; ; polls++)
-        {
-            for (; shown <= view.Completed && shown < view.Steps.Count; shown++)
-            {
-                Print($"[{shown + 1}/{view.Steps.Count}] {view.Steps[shown]}");
-                polls = 1;
-            }
-
-            if (view.State != SetupState.Running)
-            {
-                return answer;
-            }
-
-            // Most steps wait for a moment, and saying why would only alarm.
-            if (polls > PollsBeforeRemark && view.Message.Length > 0 && view.Message != remark)
-            {
-                remark = view.Message;
-                Print($"  {remark}");
-            }
-
-            answer = await run.PollAsync(PathOf(name), Poll, cancellationToken);
-            view = answer.Read<SetupView>();
-        }
-    }
+    private static WorkProgress ProgressOf(SetupView view) =>
+        new(
+            view.State == SetupState.Running,
+            view.Message.Length > 0 ? $"  {view.Message}" : "",
+            view.Steps.Take(view.Completed + 1).Select((step, index) => $"[{index + 1}/{view.Steps.Count}] {step}")
+        );
 }

@@ -2,18 +2,16 @@ using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Work;
 
-/// <summary>Stores a plan, and gives it the orchestration that drives it.</summary>
-internal sealed class SetupLauncher(
+/// <summary>Accepts planned changes of the setup, one at a time for each cluster.</summary>
+internal sealed class SetupRequests(
     FleetStore store,
     Enrollment enrollment,
+    WorkRunner<ManagedCluster> runner,
     Audit audit,
     TimeProvider time,
     Random random
 )
 {
-    // Every step can run twice, so a second orchestration beside a slow one does no harm.
-    private static readonly TimeSpan OrphanedAfter = TimeSpan.FromSeconds(15);
-
     /// <exception cref="OperationException">Another change was started since the plan was made.</exception>
     public async Task<SetupRun> StartAsync(SetupPlan plan, Caller caller, CancellationToken cancellationToken)
     {
@@ -49,33 +47,7 @@ internal sealed class SetupLauncher(
             caller,
             $"{run.Action} of {plan.Name} was requested: {string.Join(' ', plan.Hosts)}."
         );
-        await LaunchAsync(stored, caller.Client, CancellationToken.None);
+        await runner.ClaimAsync(stored, caller.Client, CancellationToken.None);
         return run;
     }
-
-    /// <summary>Continues the changes whose manager has stopped.</summary>
-    public async Task ResumeOrphansAsync(DurableTaskClient client, CancellationToken cancellationToken)
-    {
-        var clusters = enrollment.IsEnabled ? await store.Setups.ListAsync(cancellationToken) : [];
-        foreach (var cluster in clusters.Where(IsOrphaned))
-        {
-            await LaunchAsync(cluster, client, cancellationToken);
-        }
-    }
-
-    private static Task<bool> LaunchAsync(
-        ManagedCluster cluster,
-        DurableTaskClient client,
-        CancellationToken cancellationToken
-    ) =>
-        DurableStart.TryAsync(
-            client,
-            DurableNames.SetUpCluster,
-            new SetupTicket(cluster.Name, cluster.Run.Uid),
-            $"setup:{cluster.Run.Uid}",
-            cancellationToken
-        );
-
-    private bool IsOrphaned(ManagedCluster cluster) =>
-        cluster.Run.State == SetupState.Running && time.GetUtcNow() - cluster.Run.UpdatedAt > OrphanedAfter;
 }
