@@ -245,6 +245,26 @@ public sealed class RegistrationTests
         );
     }
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Fencing_is_to_be_turned_off_only_where_no_recovery_can_follow(bool isMonitored, bool isAdvised)
+    {
+        await using var host = await ApiHost.StartAsync();
+        var keys = await host.AddClusterAsync("10.0.1.", alias: "shop");
+
+        await host.BeatAsync(body =>
+        {
+            Beside(body, isMonitored ? keys[0].Host : "10.0.0.9");
+            body["lease"] = new JsonObject { ["witnesses"] = new JsonArray(), ["isSuspended"] = true };
+        });
+
+        var agents = (await host.GetAsync("/api/v2/agents")).Text;
+        Assert.Contains("has suspended the primary", agents, StringComparison.Ordinal);
+        Assert.Equal(isAdvised, agents.Contains("Fencing:Enabled", StringComparison.Ordinal));
+        Assert.DoesNotContain("Fencing:Enabled", (await host.GetAsync("/api/v2/audit")).Text, StringComparison.Ordinal);
+    }
+
     private static void Beside(JsonObject body, string host) =>
         (body["engine"], body["address"], body["port"]) = ("mysql", host, 3306);
 

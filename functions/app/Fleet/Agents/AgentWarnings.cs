@@ -7,8 +7,12 @@ namespace Ham4Db.Functions.Fleet;
 internal sealed class AgentWarnings(EngineRegistry engines, MisdirectedAgents misdirected, Ham4DbOptions options)
 {
     /// <summary>The warning about an agent that has fenced its server.</summary>
-    public const string Suspended =
-        "The agent has suspended the primary because its write lease expired. If no other server was promoted, resume it by restarting its agent with Fencing:Enabled set to false.";
+    public const string Suspended = "The agent has suspended the primary because its write lease expired.";
+
+    /// <summary>The same for a server that is not monitored, which no recovery will replace or resume.</summary>
+    public const string SuspendedUnmonitored =
+        Suspended
+        + " If no other server was promoted, resume it by restarting its agent with Fencing:Enabled set to false.";
 
     /// <summary>The warnings, in words; most often none.</summary>
     /// <param name="record">The agent.</param>
@@ -32,7 +36,7 @@ internal sealed class AgentWarnings(EngineRegistry engines, MisdirectedAgents mi
 
         if (record.Report.IsSuspended)
         {
-            warnings.Add(Suspended);
+            warnings.Add(isMatched ? Suspended : SuspendedUnmonitored);
         }
         if (record.Report.Protocol == AgentProtocol.Original)
         {

@@ -35,7 +35,7 @@ internal sealed class SeedEndpoints(FleetStore store, AgentDirectory agents, Ham
         agents.Beside(seed.Key) is [{ Report.IsSuspended: true }, ..]
             ? seed with
             {
-                Error = AgentWarnings.Suspended,
+                Error = AgentWarnings.SuspendedUnmonitored,
             }
             : seed;
 }
