@@ -228,7 +228,7 @@ public sealed class SnapshotTests : IDisposable
                     },
                     Demoted =
                     [
-                        new DemotedInstance
+                        new DemotedInstanceView
                         {
                             Key = Key("old.example.com"),
                             ServerId = "h/ash=/machine-o.internal/9",
@@ -363,7 +363,7 @@ public sealed class SnapshotTests : IDisposable
                         new AnalysisPolicy(),
                         new RecoveryPolicy { HasReplicationCredentials = true }
                     ),
-                    Members = members,
+                    Members = [.. members.Select(ClusterMemberView.Of)],
                 },
             ],
         };

@@ -181,9 +181,6 @@ public sealed record ClusterMember : StoredRecord
     /// </summary>
     public long? ProbedAfterEpoch { get; init; }
 
-    /// <summary>Always null. It remains for clients of the API.</summary>
-    public string? RestartedDuringRecovery { get; init; }
-
     /// <summary>The clock that this member's times were read from; null if that was not recorded.</summary>
     public ClockMark? Clock { get; init; }
 

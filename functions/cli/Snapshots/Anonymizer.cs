@@ -88,7 +88,7 @@ internal static partial class Anonymizer
             return word;
         }
 
-        ClusterMember Hide(ClusterMember member) =>
+        ClusterMemberView Hide(ClusterMemberView member) =>
             member with
             {
                 LastCheckError = Free(member.LastCheckError),

@@ -35,13 +35,13 @@ internal sealed record ClusterSnapshot
     public required ClusterRules Rules { get; init; }
 
     /// <summary>Its instances, with downtimes, promotion rules and what else was decided about them.</summary>
-    public required IReadOnlyList<ClusterMember> Members { get; init; }
+    public required IReadOnlyList<ClusterMemberView> Members { get; init; }
 
     /// <summary>Maintenance that runs.</summary>
     public IReadOnlyList<MaintenanceRecord> Maintenance { get; init; } = [];
 
     /// <summary>Demoted primaries that have not rejoined.</summary>
-    public IReadOnlyList<DemotedInstance> Demoted { get; init; } = [];
+    public IReadOnlyList<DemotedInstanceView> Demoted { get; init; } = [];
 
     /// <summary>Automatic recoveries of this cluster are switched off.</summary>
     public bool AreRecoveriesDisabled { get; init; }
@@ -62,9 +62,9 @@ internal sealed record ClusterSnapshot
             SuggestedAlias = view.Topology.Alias,
             At = view.Now,
             Rules = view.Rules,
-            Members = [.. view.Topology.Members.Values],
+            Members = [.. view.Topology.Members.Values.Select(ClusterMemberView.Of)],
             Maintenance = [.. view.State.Maintenance.Values.Where(m => m.IsActive(view.Now)).OrderBy(m => m.Key)],
-            Demoted = view.State.Demoted,
+            Demoted = [.. view.State.Demoted.Select(DemotedInstanceView.Of)],
             AreRecoveriesDisabled = view.State.AreRecoveriesDisabled,
             Heartbeat = view.Heartbeat,
         };
@@ -82,11 +82,11 @@ internal sealed record ClusterSnapshot
                 Primary = Primary,
                 Outlook = Outlook,
             },
-            new ClusterTopology(ClusterId, Members, SuggestedAlias),
+            new ClusterTopology(ClusterId, Members.Select(member => member.ToRecord()), SuggestedAlias),
             new ClusterState
             {
                 Maintenance = Maintenance.ToDictionary(m => FleetTables.RowKey(m.Key)),
-                Demoted = Demoted,
+                Demoted = [.. Demoted.Select(demoted => demoted.ToRecord())],
                 AreRecoveriesDisabled = AreRecoveriesDisabled,
             },
             Heartbeat,

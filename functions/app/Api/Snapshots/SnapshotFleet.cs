@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Decisions;
 using Ham4Db.Functions.Work;
 
@@ -69,15 +70,15 @@ internal sealed class SnapshotFleet(FleetSnapshot snapshot)
     /// <summary>As <c>GET /api/v2/clusters/{id}/plan?failed=</c>.</summary>
     /// <exception cref="OperationException">Its loss needs no plan.</exception>
     public static string Fails(ClusterView view, string host, int port) =>
-        Write(RecoveryPreview.Fails(view, Key(view, host, port)));
+        WritePlan(RecoveryPreview.Fails(view, Key(view, host, port)));
 
     /// <summary>As <c>GET /api/v2/clusters/{id}/plan?takeover=auto</c>.</summary>
-    public static string TakesOver(ClusterView view) => Write(RecoveryPreview.TakesOver(view, designated: null));
+    public static string TakesOver(ClusterView view) => WritePlan(RecoveryPreview.TakesOver(view, designated: null));
 
     /// <summary>As <c>GET /api/v2/clusters/{id}/plan?takeover=</c>.</summary>
     /// <exception cref="OperationException">The instance is not one of the cluster.</exception>
     public static string TakesOver(ClusterView view, string host, int port) =>
-        Write(RecoveryPreview.TakesOver(view, Key(view, host, port)));
+        WritePlan(RecoveryPreview.TakesOver(view, Key(view, host, port)));
 
     private string Listed =>
         _views.Count == 0
@@ -86,6 +87,8 @@ internal sealed class SnapshotFleet(FleetSnapshot snapshot)
 
     private static InstanceKey Key(ClusterView view, string host, int port) =>
         new(view.Topology.Members.Keys.Select(key => key.Engine).FirstOrDefault(), host, port);
+
+    private static string WritePlan(RecoveryPlan plan) => Write(RecoveryPlanView.Of(plan));
 
     private static string Write<T>(T answer) => JsonSerializer.Serialize(answer, V2Json.Options);
 }

@@ -95,10 +95,10 @@ internal sealed record ClusterDetail(ClusterSummary Cluster, IReadOnlyList<Insta
 /// <param name="AreRecoveriesDisabledGlobally">Automatic recoveries are switched off everywhere.</param>
 internal sealed record StateView(
     long Epoch,
-    RecoveryRecord? ActiveRecovery,
-    RecoveryRecord? LastRecovery,
+    RecoveryRecordView? ActiveRecovery,
+    RecoveryRecordView? LastRecovery,
     BlockView? Block,
-    IReadOnlyList<DemotedInstance> Demoted,
+    IReadOnlyList<DemotedInstanceView> Demoted,
     IReadOnlyList<DowntimeView> Downtimes,
     IReadOnlyList<Detection> Detections,
     bool AreRecoveriesDisabled,
@@ -108,10 +108,10 @@ internal sealed record StateView(
     public static StateView Of(ClusterView view, GlobalSwitch global) =>
         new(
             view.State.Epoch,
-            view.State.ActiveRecovery,
-            view.State.LastRecovery,
+            view.State.ActiveRecovery is { } active ? RecoveryRecordView.Of(active) : null,
+            view.State.LastRecovery is { } last ? RecoveryRecordView.Of(last) : null,
             BlockView.Of(view.State.Block, view.Now),
-            view.State.Demoted,
+            [.. view.State.Demoted.Select(DemotedInstanceView.Of)],
             [
                 .. view
                     .Topology.Members.Values.Where(m => m.Downtime is not null)

@@ -6,7 +6,7 @@ namespace Ham4Db.Functions.Api;
 /// <param name="ClusterId">The cluster.</param>
 /// <param name="Desired">The desired state.</param>
 /// <param name="Differences">The differences, as last probed.</param>
-internal sealed record DesiredStateView(string ClusterId, DesiredState Desired, IReadOnlyList<Difference> Differences);
+internal sealed record DesiredStateView(string ClusterId, DesiredView Desired, IReadOnlyList<Difference> Differences);
 
 /// <summary>A change of the desired state. What is left out stays.</summary>
 /// <param name="Acknowledgers">The number of replicas that a commit waits for; 0 for asynchronous replication.</param>

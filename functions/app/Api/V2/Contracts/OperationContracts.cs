@@ -53,7 +53,7 @@ internal sealed record OperationResource(
     IReadOnlyList<string> Errors,
     OperationCancel? Cancel,
     OperationRecord? Operation,
-    RecoveryRecord? Recovery
+    RecoveryRecordView? Recovery
 )
 {
     public static OperationResource Of(OperationRun run)
@@ -86,7 +86,7 @@ internal sealed record OperationResource(
             run.Errors,
             run.Operation?.Cancel,
             run.Operation,
-            run.Recovery
+            run.Recovery is { } recovery ? RecoveryRecordView.Of(recovery) : null
         );
     }
 }

@@ -19,7 +19,7 @@ internal sealed record RebuildBody(
 /// <summary>The answer to a request for a rebuild.</summary>
 /// <param name="Plan">What is done, or why nothing can be.</param>
 /// <param name="Rebuild">The rebuild that was started; null for a dry run.</param>
-internal sealed record RebuildAnswer(RebuildPlan Plan, RebuildRecord? Rebuild);
+internal sealed record RebuildAnswer(RebuildPlan Plan, RebuildRecordView? Rebuild);
 
 /// <summary>The acknowledgment of an export and of the data that its rebuild has kept.</summary>
 /// <param name="KeepDays">For how many more days the agent keeps them; <c>AuditPurgeDays</c> if omitted.</param>

@@ -22,14 +22,14 @@ internal sealed record ForceFailoverBody(string? Candidate, bool AcceptLoss = fa
 /// <param name="DurationMilliseconds">From its opening to its end; null while it runs.</param>
 /// <param name="Steps">Its timeline.</param>
 internal sealed record RecoveryDetail(
-    RecoveryRecord Recovery,
+    RecoveryRecordView Recovery,
     double? DurationMilliseconds,
     IReadOnlyList<StepView> Steps
 )
 {
     public static RecoveryDetail Of(RecoveryRecord recovery, IEnumerable<RecoveryStepRecord> steps) =>
         new(
-            recovery,
+            RecoveryRecordView.Of(recovery),
             (recovery.EndedAt - recovery.StartedAt)?.TotalMilliseconds,
             [.. steps.Select(step => StepView.Of(recovery.NoticedAt ?? recovery.StartedAt, step))]
         );

@@ -227,7 +227,7 @@ internal sealed class ClusterEndpoints(
         };
     }
 
-    public async Task<JsonHttpResult<RecoveryPlan>> PlanAsync(
+    public async Task<JsonHttpResult<RecoveryPlanView>> PlanAsync(
         string id,
         string? failed,
         string? takeover,
@@ -245,7 +245,10 @@ internal sealed class ClusterEndpoints(
         var view = await FindAsync(id, context, cancellationToken);
         if (failed is { Length: > 0 })
         {
-            return TypedResults.Json(RecoveryPreview.Fails(view, Parse(failed, view)), V2Json.Options);
+            return TypedResults.Json(
+                RecoveryPlanView.Of(RecoveryPreview.Fails(view, Parse(failed, view))),
+                V2Json.Options
+            );
         }
 
         InstanceKey? designated = takeover == Choose ? null : Parse(takeover!, view);
@@ -256,7 +259,7 @@ internal sealed class ClusterEndpoints(
             new(designated, MayChoose: true, budget),
             cancellationToken
         );
-        return TypedResults.Json(plan, V2Json.Options);
+        return TypedResults.Json(RecoveryPlanView.Of(plan), V2Json.Options);
     }
 
     private static bool IsWrong(FindingView view) =>

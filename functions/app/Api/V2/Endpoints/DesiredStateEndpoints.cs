@@ -128,7 +128,10 @@ internal sealed class DesiredStateEndpoints(
             differences = [.. differences.Select(LeaveToOperator)];
         }
 
-        return TypedResults.Json(new DesiredStateView(clusterId, topology.Desired, differences), V2Json.Options);
+        return TypedResults.Json(
+            new DesiredStateView(clusterId, DesiredView.Of(topology.Desired), differences),
+            V2Json.Options
+        );
     }
 
     // An operator who has just released waiting commits would otherwise expect them to continue.

@@ -29,7 +29,7 @@ internal sealed class RebuildEndpoints(
             .Named(
                 "ListRebuilds",
                 "The running and the latest rebuilds of a cluster, newest first.",
-                new() { Answer = typeof(IReadOnlyList<RebuildRecord>) }
+                new() { Answer = typeof(IReadOnlyList<RebuildRecordView>) }
             );
         group
             .MapPost("/clusters/{id}/rebuilds", StartAsync)
@@ -48,7 +48,7 @@ internal sealed class RebuildEndpoints(
             .Named(
                 "CancelRebuild",
                 "Cancels a rebuild. A restart on the copy that has begun is finished first.",
-                new() { Answer = typeof(IReadOnlyList<RebuildRecord>) }
+                new() { Answer = typeof(IReadOnlyList<RebuildRecordView>) }
             );
     }
 
@@ -56,7 +56,7 @@ internal sealed class RebuildEndpoints(
     {
         var cluster = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
         var state = await store.States.GetAsync(cluster.ClusterId, cancellationToken);
-        return TypedResults.Json(state.Rebuilds, V2Json.Options);
+        return TypedResults.Json(state.Rebuilds.Select(RebuildRecordView.Of).ToList(), V2Json.Options);
     }
 
     private async Task<IResult> StartAsync(string id, HttpContext context, CancellationToken cancellationToken)
@@ -111,7 +111,7 @@ internal sealed class RebuildEndpoints(
             RebuildInstance.InstanceId(started),
             cancellationToken
         );
-        return TypedResults.Json(new RebuildAnswer(plan, rebuild), V2Json.Options);
+        return TypedResults.Json(new RebuildAnswer(plan, RebuildRecordView.Of(rebuild)), V2Json.Options);
     }
 
     private async Task<IResult> CancelAsync(

@@ -27,35 +27,35 @@ internal sealed class RecoverEndpoints(
             .Named(
                 "Recover",
                 "Recovers a failed instance now, even if automatic recovery is blocked.",
-                EndpointDoc.Starting<RecoveryPlan>(typeof(RecoverBody), isOptional: true)
+                EndpointDoc.Starting<RecoveryPlanView>(typeof(RecoverBody), isOptional: true)
             );
         group
             .MapPost("/clusters/{id}/takeover", SwitchOverAsync)
             .Named(
                 "TakeOver",
                 "Starts a switchover: a healthy primary is replaced by a replica.",
-                EndpointDoc.Starting<RecoveryPlan>(typeof(TakeoverBody), isOptional: true)
+                EndpointDoc.Starting<RecoveryPlanView>(typeof(TakeoverBody), isOptional: true)
             );
         group
             .MapPost("/clusters/{id}/force-failover", ForceAsync)
             .Named(
                 "ForceFailover",
                 "Forces a failover; the primary may still be running and is fenced first.",
-                EndpointDoc.Starting<RecoveryPlan>(typeof(ForceFailoverBody), isOptional: true)
+                EndpointDoc.Starting<RecoveryPlanView>(typeof(ForceFailoverBody), isOptional: true)
             );
         group
             .MapPost("/clusters/{id}/switch-site", SwitchSiteAsync)
             .Named(
                 "SwitchSite",
                 "Moves the primary to a standby site without loss. The old site becomes a standby site.",
-                EndpointDoc.Starting<RecoveryPlan>(typeof(SiteBody))
+                EndpointDoc.Starting<RecoveryPlanView>(typeof(SiteBody))
             );
         group
             .MapPost("/clusters/{id}/promote-site", PromoteSiteAsync)
             .Named(
                 "PromoteSite",
                 "Promotes a standby site after the loss of the active one. A dry run states what is lost.",
-                EndpointDoc.Starting<RecoveryPlan>(typeof(SiteBody))
+                EndpointDoc.Starting<RecoveryPlanView>(typeof(SiteBody))
             );
     }
 
@@ -196,7 +196,7 @@ internal sealed class RecoverEndpoints(
         if (DryRun.IsAsked(context.Request))
         {
             var view = await reader.ReadAsync(cluster, cancellationToken);
-            return TypedResults.Json(await plan(view, accepted), V2Json.Options);
+            return TypedResults.Json(RecoveryPlanView.Of(await plan(view, accepted)), V2Json.Options);
         }
         var started = await recoveries.StartAsync(
             accepted,

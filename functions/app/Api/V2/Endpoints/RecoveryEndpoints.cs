@@ -67,7 +67,7 @@ internal sealed class RecoveryEndpoints(
             .FilteredByCluster();
     }
 
-    public async Task<JsonHttpResult<IReadOnlyList<RecoveryRecord>>> ListAsync(
+    public async Task<JsonHttpResult<IReadOnlyList<RecoveryRecordView>>> ListAsync(
         string? cluster,
         string? unacknowledged,
         HttpContext context,
@@ -86,7 +86,7 @@ internal sealed class RecoveryEndpoints(
                 && seen?.Contains(r.ClusterId) != false
                 && (!isOpen || r.AwaitsAcknowledgment())
             );
-        return await Listing.OfAsync(context, rows, recovery => recovery, cancellationToken);
+        return await Listing.OfAsync(context, rows, RecoveryRecordView.Of, cancellationToken);
     }
 
     /// <summary>Findings that were registered.</summary>

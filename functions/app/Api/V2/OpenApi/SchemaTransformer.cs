@@ -24,9 +24,13 @@ internal sealed class SchemaTransformer(XmlDocs docs) : IOpenApiSchemaTransforme
         {
             return null;
         }
-        var isTaken = _types.GetValueOrDefault(type.Name, type) != type;
-        var name = isTaken ? type.Namespace.Split('.')[^1] + type.Name : type.Name;
-        _types[name] = type;
+        var name = type.GetCustomAttribute<SchemaNameAttribute>()?.Name ?? type.Name;
+        if (!_types.TryAdd(name, type) && _types[name] != type)
+        {
+            throw new InvalidOperationException(
+                $"{type} and {_types[name]} are both called {name}. The API must use only one."
+            );
+        }
         return name;
     }
 
