@@ -3,7 +3,8 @@
 set -euo pipefail
 cd "$(dirname "$0")"
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
-build() { dotnet build "$1" -c Release -v quiet --disable-build-servers >&2; }
+# The analyzers find nothing that CI has not, and the compiler ends before profiling itself pays.
+build() { DOTNET_TieredPGO=0 dotnet build "$1" -c Release -v quiet --disable-build-servers -p:RunAnalyzers=false >&2; }
 if [ "${1:-}" = faults ]; then
   build tests/faults
   exec dotnet tests/faults/bin/Release/net10.0/Ham4Db.Faults.Tests.dll lab "${@:2}"

@@ -41,7 +41,7 @@ jobs:
         with:
           global-json-file: global.json
       - run: .github/prepare.sh
-      - run: ./test.sh
+      - run: ./.ci/run
       - uses: actions/upload-artifact@v5
         if: always()
         with:

@@ -25,7 +25,7 @@ jobs:
       - name: Check that the tag matches the version
         run: grep -F "<Version>${GITHUB_REF_NAME#v}</Version>" Directory.Build.props
       - run: packaging/build.sh artifacts/packages linux-x64
-      - run: HAM4DB_PACKAGES="$PWD/artifacts/packages" ./test.sh
+      - run: HAM4DB_PACKAGES="$PWD/artifacts/packages" ./.ci/run
       - run: packaging/build.sh artifacts/packages linux-arm64
       - uses: actions/upload-artifact@v5
         with:

@@ -10,8 +10,15 @@ public sealed class FailoverTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(ServerFlavor.MariaDb), InlineData(ServerFlavor.MySql)]
-    public async Task A_killed_primary_is_replaced_and_comes_back_and_no_acknowledged_row_is_lost(ServerFlavor flavor)
+    [Fact, Trait("Tier", "Quick")]
+    public Task A_killed_MariaDB_primary_is_replaced_and_comes_back_without_loss() =>
+        KillPrimaryAsync(ServerFlavor.MariaDb);
+
+    [Fact]
+    public Task A_killed_MySQL_primary_is_replaced_and_comes_back_without_loss() =>
+        KillPrimaryAsync(ServerFlavor.MySql);
+
+    private static async Task KillPrimaryAsync(ServerFlavor flavor)
     {
         await using var fleet = await Fleet.StartAsync(
             new TopologyOptions { Flavor = flavor },

@@ -64,7 +64,7 @@ public sealed partial class WorkflowTests
             .SelectMany(run => Script().Matches(run))
             .Select(match => match.Value)
             .ToList();
-        Assert.Equal(["./test.sh", "infra/deploy.sh", "infra/package.sh"], programs.Order(StringComparer.Ordinal));
+        Assert.Equal(["./.ci/run", "infra/deploy.sh", "infra/package.sh"], programs.Order(StringComparer.Ordinal));
         Assert.All(programs, program =>
             Assert.True(File.GetUnixFileMode(Repository.Path(program)).HasFlag(UnixFileMode.UserExecute), program)
         );
@@ -120,7 +120,7 @@ public sealed partial class WorkflowTests
         return (YamlMappingNode)Assert.Single(stream.Documents).RootNode;
     }
 
-    [GeneratedRegex(@"(?<![\w/])(\./|infra/)[\w/-]+\.sh", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"(?<![\w/])(\./|infra/)[\w./-]+(\.sh|/run)", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Script();
 
     [GeneratedRegex(@"readEnvironmentVariable\('(\w+)'", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]

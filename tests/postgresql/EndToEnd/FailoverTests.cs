@@ -17,7 +17,7 @@ public sealed class FailoverTests
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(false), InlineData(true)]
+    [Theory, InlineData(false), InlineData(true), Trait("Tier", "Quick")]
     public async Task A_primary_that_dies_or_hangs_is_replaced_and_no_acknowledged_row_is_lost(bool hangs)
     {
         await using var fleet = await PostgreSqlFleet.StartAsync(Synchronous);
