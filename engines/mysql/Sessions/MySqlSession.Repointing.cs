@@ -39,6 +39,7 @@ internal sealed partial class MySqlSession
         List<string> settings = [$"{word}_HOST = {SqlText.Quote(source.Host)}", $"{word}_PORT = {source.Port}"];
         if (how.Credentials is { } credentials)
         {
+            await StopSlowLogAsync(cancellationToken);
             settings.AddRange([
                 $"{word}_USER = {SqlText.Quote(credentials.User)}",
                 $"{word}_PASSWORD = {SqlText.Quote(credentials.Password)}",
@@ -89,6 +90,15 @@ internal sealed partial class MySqlSession
         if (how is { WasPrimary: true, Position: not null })
         {
             await FetchUpToNowAsync(asked, cancellationToken);
+        }
+    }
+
+    // A source takes no hash. MySQL masks the password in its logs, and MariaDB lets a session avoid only this one.
+    private async Task StopSlowLogAsync(CancellationToken cancellationToken)
+    {
+        if (Dialect is { IsMariaDb: true, IsBinlogServer: false })
+        {
+            await RunAsync("hiding a password", "SET SESSION slow_query_log = OFF", cancellationToken);
         }
     }
 

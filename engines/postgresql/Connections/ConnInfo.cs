@@ -104,6 +104,21 @@ internal sealed class ConnInfo
     public ConnInfo To(InstanceKey source) =>
         With("host", source.Host).With("port", source.Port.ToString(CultureInfo.InvariantCulture)).Without("hostaddr");
 
+    /// <summary>
+    /// The same settings with an account. The server logs them and shows them to monitoring roles, so they get its password
+    /// only if the standby is not known to find it elsewhere.
+    /// </summary>
+    public ConnInfo As(ReplicationCredentials account)
+    {
+        if (account.PassFile.Length > 0)
+        {
+            return With("user", account.User).With("passfile", account.PassFile).Without("password");
+        }
+
+        var needsNone = User == account.User && Password.Length == 0;
+        return needsNone ? this : With("user", account.User).With("password", account.Password);
+    }
+
     /// <summary>The same settings, connecting to nobody until <see cref="Started"/>.</summary>
     public ConnInfo Stopped() => IsStopped || !HasSource ? this : WithHost(StoppedPrefix + Source.Host);
 

@@ -62,7 +62,7 @@ internal sealed partial class PostgreSqlSession
         var settings = facts.PrimaryConnInfo.To(source);
         if (repoint.Credentials is { } account)
         {
-            settings = settings.With("user", account.User).With("password", account.Password);
+            settings = settings.As(account);
         }
         if (facts.ClusterName.Length > 0 && settings.ApplicationName.Length == 0)
         {

@@ -12,6 +12,9 @@ internal static class AuthorityPin
     /// <summary>Where a joined host keeps its certificate and the CA's.</summary>
     public const string HostFolder = "/etc/ham4db/host";
 
+    /// <summary>The file there from which PostgreSQL reads the passwords that the managers have sent.</summary>
+    public const string PassFileName = "pgpass";
+
     /// <summary>The last part of a join token.</summary>
     public static string Of(string authorityPem) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(authorityPem)))[..32];

@@ -8,6 +8,7 @@ internal static class DocumentedRights
 
     public static string Statements { get; } =
         string.Join('\n', Read("postgresql.md").Concat(Read("agent.md")))
+            .Replace(@"\password ham4db", $"ALTER ROLE ham4db PASSWORD '{Password}';", StringComparison.Ordinal)
             .Replace("ham4db", User, StringComparison.Ordinal);
 
     private static IEnumerable<string> Read(string page)

@@ -94,6 +94,14 @@ public sealed class PostgreSqlRecipeTests : IDisposable
 
     private string Read(string text) => Rename(_page.Block(text));
 
+    // Only psql knows \password, which prompts for what a reader would type.
+    private string ReadRole(string role, string password) =>
+        Rename(
+            _page
+                .Block($"CREATE ROLE {role}")
+                .Replace($@"\password {role}", $"ALTER ROLE {role} PASSWORD '{password}';", StringComparison.Ordinal)
+        );
+
     private string ReadFor(PostgreSqlTopology topology, PostgreSqlNode node, string text) =>
         new StringBuilder(Read(text))
             .Replace("/var/lib/postgresql/15/main", node.DataFolder)
@@ -113,8 +121,8 @@ public sealed class PostgreSqlRecipeTests : IDisposable
     {
         // The test starts the servers itself.
         host.Profile.Add("systemctl() { :; }");
-        await topology.Primary.ExecuteAsync(Read("CREATE ROLE ham4db"), Cancellation);
-        await topology.Primary.ExecuteAsync(Read("CREATE ROLE replication"), Cancellation);
+        await topology.Primary.ExecuteAsync(ReadRole("ham4db", "secret"), Cancellation);
+        await topology.Primary.ExecuteAsync(ReadRole("replication", "replication-password"), Cancellation);
         await topology.Primary.ExecuteAsync("ALTER SYSTEM RESET ALL", Cancellation);
         foreach (var node in topology.Nodes)
         {
@@ -140,7 +148,7 @@ public sealed class PostgreSqlRecipeTests : IDisposable
 
     private async Task ConnectThroughHAProxyAsync(PostgreSqlTopology topology, ManagerHost host)
     {
-        await topology.Primary.ExecuteAsync(Read("CREATE ROLE shop"), Cancellation);
+        await topology.Primary.ExecuteAsync(ReadRole("shop", "shop-password"), Cancellation);
         await host.Router.StartAsync(topology.Nodes, progress: null, Cancellation);
         await host.AddSettingsAsync(host.Router.Settings);
         await host.RunAsync("ham4db configuration reload");

@@ -9,6 +9,33 @@ public sealed class SourceSettingTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    // MariaDB's general log shows it too, which only an account with SUPER could prevent.
+    [Theory]
+    [InlineData(Flavor.MariaDb, "slow.log")]
+    [InlineData(Flavor.MySql, "*.log")]
+    public async Task The_password_for_a_source_is_not_logged(Flavor flavor, string logs)
+    {
+        string[] settings =
+        [
+            "general-log=ON",
+            "general-log-file=general.log",
+            "slow-query-log=ON",
+            "slow-query-log-file=slow.log",
+            "long-query-time=0",
+        ];
+        await using var lab = await Lab.StartAsync(flavor, semiSync: false, settings: settings);
+        await using var session = await lab.SessionAsync(lab.Replica);
+
+        await session.RepointAsync(Lab.Key(lab.Primary), new RepointOptions(new("other", "new-secret")), Token);
+
+        // The server logs a statement after it has answered, and before it takes the next one.
+        await session.ProbeAsync(Token);
+        var files = Directory.GetFiles(Path.Combine(lab.Replica.Folder, "data"), logs);
+        var logged = string.Concat(files.Select(File.ReadAllText));
+        Assert.Contains("SET SESSION sql_mode", logged, StringComparison.Ordinal);
+        Assert.DoesNotContain("new-secret", logged, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(Flavor.MariaDb)]
     [InlineData(Flavor.MySql)]

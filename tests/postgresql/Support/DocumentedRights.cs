@@ -19,6 +19,8 @@ public static class DocumentedRights
         var statements = lines
             .SkipWhile(l => !l.Contains("CREATE ROLE", StringComparison.Ordinal))
             .TakeWhile(l => l.StartsWith("    ", StringComparison.Ordinal));
-        return string.Join('\n', statements).Replace("ham4db", User, StringComparison.Ordinal);
+        return string.Join('\n', statements)
+            .Replace(@"\password ham4db", $"ALTER ROLE ham4db PASSWORD '{Password}';", StringComparison.Ordinal)
+            .Replace("ham4db", User, StringComparison.Ordinal);
     }
 }

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Ports;
+using Ham4Db.Engines.Shared.Tls;
 
 namespace Ham4Db.Functions.Configuration;
 
@@ -15,7 +16,11 @@ internal sealed record ClusterAccounts(string Set, string ManagerPassword, strin
 
     public string Agent => $"ham4db_agent_{Set}";
 
-    public ReplicationCredentials Replica => new($"ham4db_replica_{Set}", ReplicaPassword);
+    public ReplicationCredentials Replica =>
+        new($"ham4db_replica_{Set}", ReplicaPassword)
+        {
+            PassFile = $"{AuthorityPin.HostFolder}/{AuthorityPin.PassFileName}",
+        };
 
     /// <summary>The replication account of the other set, which no replica should use.</summary>
     public string RetiredReplica => $"ham4db_replica_{OtherThan(Set)}";
