@@ -6,12 +6,21 @@ public sealed class AnsibleTests : IAsyncLifetime
     private const string StandIn = """
         #!/bin/sh
         call="$HOST: ${HAM4DB_JOIN_TOKEN:+HAM4DB_JOIN_TOKEN=$HAM4DB_JOIN_TOKEN }${0##*/} $*"
+        # Every user can read the command lines that lead from Ansible to here.
+        pid=$$
+        until grep -qa ansible-playbook "/proc/$pid/cmdline" || [ "$pid" -le 1 ]; do
+          grep -a 'secret-[hm]' "/proc/$pid/cmdline"
+          pid=$(sed -n 's/^PPid:\s*//p' "/proc/$pid/status")
+        done >>"$CALLS.lines"
         case $call in
           *dpkg-query*) printf '%s installed\n' ham4db ham4db-agent haproxy mariadb-server mariadb-backup; exit ;;
-          *"$REFUSED"*) echo "Refused: $*" >&2; exit 1 ;;
+          *"$REFUSED"*) echo "Refused: $* $HAM4DB_JOIN_TOKEN" >&2; exit 1 ;;
           *'token --json') echo '{"token": "secret-host", "manager": "m1:3000"}' ;;
           *'token --manager --json') echo '{"token": "secret-manager", "manager": "m1:3000"}' ;;
           *) ! grep -qxF "$call" "$CALLS" || echo 'It is already done.' ;;
+        esac
+        case $* in
+          init* | storage*) echo 'Run: ham4db join --token secret-printed' ;;
         esac
         echo "$call" >>"$CALLS"
         """;
@@ -81,15 +90,16 @@ public sealed class AnsibleTests : IAsyncLifetime
                 "db1: HAM4DB_JOIN_TOKEN=secret-host ham4db-agent join m1:3000",
                 $"m1: ham4db create shop db2.example.com {await Bash.RunAsync("uname -n")}",
                 "m1: ham4db token --json",
-                "lb1: ham4db router add shop --haproxy --manager m1:3000 --token secret-host",
+                "lb1: HAM4DB_JOIN_TOKEN=secret-host ham4db router add shop --haproxy --manager m1:3000",
                 "m1: ham4db storage share shop",
                 "m1: ham4db token --manager --json",
-                "m2: ham4db join m1:3000 --token secret-manager --address 10.0.0.2",
+                "m2: HAM4DB_JOIN_TOKEN=secret-manager ham4db join m1:3000 --address 10.0.0.2",
                 "m1: ham4db check shop",
             ],
             await File.ReadAllLinesAsync($"{_work.Path}/calls", Cancelled)
         );
         Assert.DoesNotContain("secret-", first.Output + first.Errors, StringComparison.Ordinal);
+        Assert.Empty(await File.ReadAllTextAsync($"{_work.Path}/calls.lines", Cancelled));
         Assert.Contains("changed: [db1]", first.Output, StringComparison.Ordinal);
 
         var second = await PlayAsync();
@@ -104,7 +114,7 @@ public sealed class AnsibleTests : IAsyncLifetime
 
         Assert.NotEqual(0, run.Code);
         Assert.Contains(
-            "Refused: router add shop --haproxy --manager m1:3000 --token TOKEN",
+            "Refused: router add shop --haproxy --manager m1:3000 TOKEN",
             run.Output,
             StringComparison.Ordinal
         );
@@ -121,7 +131,7 @@ public sealed class AnsibleTests : IAsyncLifetime
         ProgramRun.OfAsync(
             "ansible-playbook",
             [
-                "-v",
+                "-vvv",
                 "--forks=1",
                 $"--inventory={_work.Path}/inventory",
                 $"--extra-vars=refused={refused}",

@@ -1,18 +1,22 @@
 # Every command is safe to repeat, and prints "already" if it changed nothing.
+# Those with no_log print a token, or get one.
 - name: Initialize the first manager
   ansible.builtin.command:
     argv: "{{ ['ham4db', 'init'] + ham4db_address_option }}"
   when: inventory_hostname == ham4db_first_manager
   register: ham4db_result
   changed_when: "'already' not in ham4db_result.stdout | lower"
+  failed_when: false
+  no_log: true
+
+- ansible.builtin.import_tasks: report.yml
 
 - ansible.builtin.import_tasks: token.yml
 
 - name: Join the database hosts
   ansible.builtin.command:
-    argv: "{{ ['ham4db-agent', 'join', ham4db_token.manager] + ham4db_address_option }}"
-  environment:
-    HAM4DB_JOIN_TOKEN: "{{ ham4db_token.token }}"
+    argv: "{{ ham4db_with_token + ['ham4db-agent', 'join', ham4db_token.manager] + ham4db_address_option }}"
+    stdin: "{{ ham4db_token.token }}"
   when: inventory_hostname in ham4db_database_hosts
   register: ham4db_result
   changed_when: "'already' not in ham4db_result.stdout | lower"
@@ -47,8 +51,9 @@
     - name: Configure and register HAProxy
       ansible.builtin.command:
         argv: >-
-          {{ ['ham4db', 'router', 'add', ham4db_cluster, '--haproxy', '--manager', ham4db_token.manager, '--token', ham4db_token.token]
+          {{ ham4db_with_token + ['ham4db', 'router', 'add', ham4db_cluster, '--haproxy', '--manager', ham4db_token.manager]
              + ham4db_address_option }}
+        stdin: "{{ ham4db_token.token }}"
       when: inventory_hostname in ham4db_router_hosts
       register: ham4db_result
       changed_when: "'already' not in ham4db_result.stdout | lower"
@@ -66,6 +71,10 @@
       when: inventory_hostname == ham4db_first_manager
       register: ham4db_result
       changed_when: "'already' not in ham4db_result.stdout | lower"
+      failed_when: false
+      no_log: true
+
+    - ansible.builtin.import_tasks: report.yml
 
     - ansible.builtin.import_tasks: token.yml
       vars:
@@ -73,7 +82,8 @@
 
     - name: Join the other managers
       ansible.builtin.command:
-        argv: "{{ ['ham4db', 'join', ham4db_token.manager, '--token', ham4db_token.token] + ham4db_address_option }}"
+        argv: "{{ ham4db_with_token + ['ham4db', 'join', ham4db_token.manager] + ham4db_address_option }}"
+        stdin: "{{ ham4db_token.token }}"
       when: inventory_hostname in ham4db_manager_hosts[1:]
       throttle: 1
       register: ham4db_result

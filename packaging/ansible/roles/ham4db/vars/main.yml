@@ -1,5 +1,7 @@
 ham4db_first_manager: "{{ ham4db_manager_hosts | first }}"
 ham4db_address_option: "{{ ['--address', ham4db_address] if ham4db_address else [] }}"
+# Takes a command's token from standard input. Ansible's "environment" would put it in the command line of a shell.
+ham4db_with_token: [sh, -c, 'read -r HAM4DB_JOIN_TOKEN && export HAM4DB_JOIN_TOKEN && exec "$@"', sh]
 ham4db_engine_packages:
   mariadb: [mariadb-server, mariadb-backup]
   postgresql: [postgresql]
