@@ -34,13 +34,15 @@ if (rest is not ([] or ["--config", _]))
     return 2;
 }
 
+using var impersonation = new Impersonation();
 AgentOptions options;
 try
 {
     options = AgentOptionsReader.Read(
         rest is [_, var file]
             ? file
-            : Environment.GetEnvironmentVariable("HAM4DB_AGENT_CONFIG") ?? AgentOptionsReader.DefaultFile
+            : Environment.GetEnvironmentVariable("HAM4DB_AGENT_CONFIG") ?? AgentOptionsReader.DefaultFile,
+        impersonation
     );
 }
 catch (ConfigurationException e)

@@ -12,8 +12,10 @@ internal static class AgentOptionsReader
     public const string DefaultFile = "/etc/ham4db/agent.json";
     public const string EnvironmentPrefix = "HAM4DB_AGENT__";
 
+    /// <param name="file">The configuration file.</param>
+    /// <param name="impersonation">On a joined host, the database account can override any setting, so root becomes that account.</param>
     /// <exception cref="ConfigurationException">It cannot be used.</exception>
-    public static AgentOptions Read(string file)
+    public static AgentOptions Read(string file, Impersonation? impersonation = null)
     {
         if (!File.Exists(file))
         {
@@ -37,9 +39,7 @@ internal static class AgentOptionsReader
                 );
             }
 
-            var sent = own["HostFolder"] is { Length: > 0 } folder
-                ? File.ReadAllText(new HostFiles(folder).Settings)
-                : "{}";
+            var sent = own["HostFolder"] is { Length: > 0 } folder ? ReadSent(folder, impersonation) : "{}";
             var all = new ConfigurationBuilder()
                 .AddConfiguration(own)
                 .AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(sent)))
@@ -103,6 +103,21 @@ internal static class AgentOptionsReader
         AgentOptionsCheck.Check(options, reader.Errors);
         reader.Errors.AddRange(reader.UnknownKeys().Select(key => $"{key} is not a configuration key of the agent."));
         return reader.Errors.Count == 0 ? options : throw new ConfigurationException(string.Join('\n', reader.Errors));
+    }
+
+    private static string ReadSent(string folder, Impersonation? impersonation)
+    {
+        var files = new HostFiles(folder);
+        try
+        {
+            impersonation?.BecomeOwnerOf(folder);
+            files.EnsurePlain();
+            return File.ReadAllText(files.Settings);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new ConfigurationException($"{e.Message} 'ham4db-agent join' writes the files in {folder} again.", e);
+        }
     }
 
     private static string Explain(Exception exception)

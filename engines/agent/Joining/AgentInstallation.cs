@@ -52,16 +52,22 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             );
         }
 
+        // The server's account chooses both paths, and they become part of units.
+        if (!ForeignText.IsQuotable(server.DataFolder))
+        {
+            throw new JoinException(
+                "The path of the server's data directory has a control character, a quote, '\\' or '%'. Rename it."
+            );
+        }
+
+        if (!ForeignText.IsWord(server.Socket))
+        {
+            throw new JoinException("The path of the server's socket has special characters. Choose another one.");
+        }
+
         if (!server.IsMySql)
         {
             return;
-        }
-
-        if (server.Unit.Length == 0 || server.Unit.StartsWith("user@", StringComparison.Ordinal))
-        {
-            throw new JoinException(
-                "systemd has not started the server, so the agent could not restart it. Start it through its unit."
-            );
         }
 
         var hasOwnFile = Array.Exists(server.ReadProcessFile("cmdline"), word =>
@@ -72,6 +78,19 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             throw new JoinException(
                 "The server does not read the option files of its package, so Ham4Db cannot add settings. Follow the manual setup."
             );
+        }
+    }
+
+    public async Task CreateWorkFolderAsync()
+    {
+        if (WorkFolder == new AgentOptions().StateFolder)
+        {
+            await SystemSetup.CreatePrivateFolderAsync(WorkFolder, [user, group]);
+        }
+        else
+        {
+            // The account may own the directory that holds its data directory.
+            ForeignFiles.CreatePrivateFolder(WorkFolder, ownedPath: AuthorityPin.HostFolder);
         }
     }
 
@@ -176,7 +195,7 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
     }
 
     /// <summary>A rebuild renames directories, so its copy must be on the data's mount.</summary>
-    public string WorkFolder =>
+    private string WorkFolder =>
         DurableFile.ShareMount("/var/lib", server.DataFolder)
             ? new AgentOptions().StateFolder
             : server.DataFolder.TrimEnd('/') + ".ham4db";
@@ -189,7 +208,7 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             .Where(variable =>
                 server.Product == "opengauss"
                 && OpenGaussVariables.Contains(variable.Split('=')[0])
-                && !variable.Any(letter => letter is '"' or '\\' or '%' or '\n')
+                && ForeignText.IsQuotable(variable)
             )
             .Select(variable => $"Environment=\"{variable}\"\n");
 

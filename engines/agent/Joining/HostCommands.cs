@@ -42,7 +42,8 @@ internal static class HostCommands
 
     private static async Task<int> RenewAsync()
     {
-        var options = AgentOptionsReader.Read(AgentOptionsReader.DefaultFile);
+        using var impersonation = new Impersonation();
+        var options = AgentOptionsReader.Read(AgentOptionsReader.DefaultFile, impersonation);
         if (options.HostFolder.Length == 0)
         {
             throw new JoinException("This host has not joined, so Ham4Db does not issue its certificate.");

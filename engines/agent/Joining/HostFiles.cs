@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Ham4Db.Agent.PostgreSql;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
 
 namespace Ham4Db.Agent.Joining;
 
@@ -18,7 +19,7 @@ internal sealed class HostFiles(string folder)
     /// <summary>What the managers have sent. It overrides agent.json.</summary>
     public string Settings => Path.Combine(folder, "settings.json");
 
-    public string PassFile => Path.Combine(folder, "pgpass");
+    public string PassFile => Path.Combine(folder, AuthorityPin.PassFileName);
 
     /// <summary>It exists while the server has not loaded the present certificate.</summary>
     public string ReloadMark => Path.Combine(folder, "reload");
@@ -65,11 +66,38 @@ internal sealed class HostFiles(string folder)
             (answer["logins"]?.AsArray() ?? []).Select(login => $"*:*:*:{login!["user"]}:{login["password"]}\n")
         );
 
-    public static void Update(string path, string text)
+    /// <summary>Root reads it as the directory's owner.</summary>
+    /// <returns>Null if it is missing or unusable.</returns>
+    public string? TryRead(string path)
     {
-        if (!File.Exists(path) || File.ReadAllText(path) != text)
+        using var impersonation = new Impersonation();
+        impersonation.BecomeOwnerOf(folder);
+        try
         {
-            DurableFile.Write(path, Encoding.UTF8.GetBytes(text), DurableFile.Private);
+            ForeignFiles.EnsurePlain(path);
+            return File.ReadAllText(path);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return null;
         }
     }
+
+    /// <summary>Root writes it as the directory's owner.</summary>
+    /// <returns>Whether it has changed.</returns>
+    public bool Update(string path, string text)
+    {
+        if (TryRead(path) == text)
+        {
+            return false;
+        }
+
+        using var impersonation = new Impersonation();
+        impersonation.BecomeOwnerOf(folder);
+        DurableFile.Write(path, Encoding.UTF8.GetBytes(text), DurableFile.Private);
+        return true;
+    }
+
+    /// <exception cref="IOException">Reading one of the files would never end.</exception>
+    public void EnsurePlain() => Array.ForEach([Authority, Certificate, Key, Settings], ForeignFiles.EnsurePlain);
 }

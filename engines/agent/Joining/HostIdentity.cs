@@ -16,7 +16,8 @@ internal sealed record HostIdentity(string Name, string KeyPem, string Token)
     {
         if (
             earlierToken is not null
-            && await SystemSetup.ReadAsync(Files.Key) is { } earlierKey
+            && Files.TryRead(Files.Key) is { } earlierKey
+            && PemEncoding.TryFind(earlierKey, out _)
             && await IsAcceptedAsync(earlierToken, manager)
         )
         {
@@ -49,22 +50,16 @@ internal sealed record HostIdentity(string Name, string KeyPem, string Token)
     /// <returns>Whether the identity is new.</returns>
     public async Task<bool> SaveAsync(string authority, JsonNode answer, string[] account)
     {
-        var owner = $"{account[0]}:{account[1]}";
         await SystemSetup.CreatePrivateFolderAsync(AuthorityPin.HostFolder, account);
-        await SystemSetup.WriteAsync(Files.Authority, authority, SystemSetup.Private, owner);
-        await SystemSetup.WriteAsync(Files.Certificate, $"{answer["certificate"]}", SystemSetup.Private, owner);
-        var isNew = await SystemSetup.WriteAsync(Files.Key, KeyPem, SystemSetup.Private, owner);
-        if (isNew || !File.Exists(Files.Settings))
+        Files.Update(Files.Authority, authority);
+        Files.Update(Files.Certificate, $"{answer["certificate"]}");
+        var isNew = Files.Update(Files.Key, KeyPem);
+        if (isNew || Files.TryRead(Files.Settings) is null)
         {
-            await SystemSetup.WriteAsync(
-                Files.Settings,
-                Files.SettingsFor(answer, Engine.Unspecified),
-                SystemSetup.Private,
-                owner
-            );
+            Files.Update(Files.Settings, Files.SettingsFor(answer, Engine.Unspecified));
         }
 
-        await SystemSetup.WriteAsync(Files.ReloadMark, "", SystemSetup.Private, owner);
+        Files.Update(Files.ReloadMark, "");
         return isNew;
     }
 

@@ -87,19 +87,19 @@ internal sealed class HostSync(AgentOptions options) : IDisposable
     {
         if (options.Database.Engine == Engine.Postgresql)
         {
-            HostFiles.Update(_files.PassFile, HostFiles.PassFileFor(answer));
+            _files.Update(_files.PassFile, HostFiles.PassFileFor(answer));
         }
 
         if (JoinClient.TextsOf(answer["managers"]) is [_, ..] managers)
         {
             options.Server.Addresses = managers.ConvertAll(manager => new Uri(manager));
-            HostFiles.Update(_files.Settings, _files.SettingsFor(answer, options.Database.Engine));
+            _files.Update(_files.Settings, _files.SettingsFor(answer, options.Database.Engine));
         }
 
         if (answer["certificate"] is { } certificate)
         {
-            HostFiles.Update(_files.Certificate, $"{certificate}");
-            HostFiles.Update(_files.ReloadMark, "");
+            _files.Update(_files.Certificate, $"{certificate}");
+            _files.Update(_files.ReloadMark, "");
         }
     }
 }

@@ -49,7 +49,7 @@ internal static class JoinCommand
             var isRepeated =
                 earlier?["HostFolder"] is not null
                 && $"{earlier["AdvertisedAddress"]}" == name
-                && await SystemSetup.ReadAsync(files.Authority) == client.Authority;
+                && files.TryRead(files.Authority) == client.Authority;
             if (earlier is not null && !isRepeated && !given.ContainsKey("--replace"))
             {
                 throw new JoinException(
@@ -70,7 +70,7 @@ internal static class JoinCommand
             var isChanged = await identity.SaveAsync(client.Authority, answer, account);
             if (server.IsMySql)
             {
-                await SystemSetup.CreatePrivateFolderAsync(installation.WorkFolder, account);
+                await installation.CreateWorkFolderAsync();
             }
 
             isChanged |= await installation.WriteAsync(identity.Token);

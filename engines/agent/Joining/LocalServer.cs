@@ -1,5 +1,4 @@
 using System.Globalization;
-using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Engines.Shared.Joining;
 
@@ -22,12 +21,14 @@ internal sealed record LocalServer(string Product, int Pid, int Port, string Dat
     public string BinFolder => Path.GetDirectoryName(LinkOf($"/proc/{Pid}/exe")) ?? "";
 
     /// <summary>The systemd service whose process it is; empty for none.</summary>
-    public string Unit => ProcessTable.UnitOf($"{Pid}");
+    public string Unit { get; init; } = "";
 
     /// <summary>Finds the servers by their processes, which work in their data directories.</summary>
+    /// <exception cref="JoinException">No server can be asked.</exception>
     public static async Task<List<LocalServer>> FindAllAsync()
     {
         List<LocalServer> found = [];
+        List<int> strays = [];
         foreach (
             var pid in Directory
                 .EnumerateDirectories("/proc")
@@ -37,17 +38,32 @@ internal sealed record LocalServer(string Product, int Pid, int Port, string Dat
         {
             // A server in a container is not this host's.
             var name = TryRead($"/proc/{pid}/comm").Trim();
-            if (
-                ServerNames.Contains(name)
-                && LinkOf($"/proc/{pid}/ns/pid") == LinkOf("/proc/self/ns/pid")
-                && await DescribeAsync(int.Parse(pid!, CultureInfo.InvariantCulture), name) is { } server
-            )
+            if (!ServerNames.Contains(name) || LinkOf($"/proc/{pid}/ns/pid") != LinkOf("/proc/self/ns/pid"))
             {
-                found.Add(server);
+                continue;
+            }
+
+            var process = int.Parse(pid!, CultureInfo.InvariantCulture);
+            var unit = SystemUnit.Of(process);
+            if (name is not ("mariadbd" or "mysqld"))
+            {
+                found.AddRange(DescribePostmaster(process, name, unit));
+            }
+            else if (await SystemUnit.IsOfMySqlAsync(unit))
+            {
+                found.Add(await DescribeMySqlAsync(process, unit));
+            }
+            else
+            {
+                strays.Add(process);
             }
         }
 
-        return found;
+        return (found, strays) is ([], [var stray, ..])
+            ? throw new JoinException(
+                $"The server with process {stray} runs in no systemd unit of MySQL or MariaDB, so the agent could not restart it. Start it through a unit that runs its program, or that is named mysql or mariadb."
+            )
+            : found;
     }
 
     /// <summary>The user and the group of its process.</summary>
@@ -64,26 +80,32 @@ internal sealed record LocalServer(string Product, int Pid, int Port, string Dat
 
     public override string ToString() => $"{Product} on port {Port} in {DataFolder}";
 
-    private static async Task<LocalServer?> DescribeAsync(int pid, string name)
+    // The server's other processes have the same name, and yield nothing.
+    private static LocalServer[] DescribePostmaster(int pid, string name, string unit)
     {
         var folder = LinkOf($"/proc/{pid}/cwd");
-        if (name is not ("mariadbd" or "mysqld"))
-        {
-            var postmaster = Postmaster.Read(folder);
-            return postmaster is { Port: { } port } && postmaster.Process.Pid == pid
-                ? new(name == "gaussdb" ? "opengauss" : "postgresql", pid, port, folder)
-                : null;
-        }
+        using var impersonation = new Impersonation();
+        impersonation.BecomeOwnerOf($"/proc/{pid}");
+        ForeignFiles.EnsurePlain(Path.Combine(folder, "postmaster.pid"));
+        var postmaster = Postmaster.Read(folder);
+        return postmaster is { Port: { } port } && postmaster.Process.Pid == pid
+            ? [new(name == "gaussdb" ? "opengauss" : "postgresql", pid, port, folder) { Unit = unit }]
+            : [];
+    }
 
+    private static async Task<LocalServer> DescribeMySqlAsync(int pid, string unit)
+    {
+        var folder = LinkOf($"/proc/{pid}/cwd");
         var socket = FindSocket(pid)
             ?? throw new JoinException(
                 $"The server with process {pid} has no Unix socket yet. Try again when it has started."
             );
-        var variables = await new MySqlHost("", "the server", socket, "").ReadVariablesAsync();
+        var variables = await new MySqlHost("", unit, socket, "").ReadVariablesAsync();
         var product = variables["version"].Contains("MariaDB", StringComparison.Ordinal) ? "mariadb" : "mysql";
         return new(product, pid, int.Parse(variables["port"], CultureInfo.InvariantCulture), folder)
         {
             Socket = socket,
+            Unit = unit,
         };
     }
 

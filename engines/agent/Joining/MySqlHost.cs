@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Net.Sockets;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.MySql;
 using Ham4Db.Engines.Shared.Joining;
@@ -12,8 +14,10 @@ namespace Ham4Db.Agent.Joining;
 /// <param name="OptionFile">Where Ham4Db's settings go.</param>
 internal sealed record MySqlHost(string Name, string Unit, string Socket, string OptionFile)
 {
-    private const string RootOptions = "/root/.my.cnf";
     private const uint TimeoutSeconds = 60;
+
+    /// <summary>The file that may hold the password of the server's root account.</summary>
+    public string RootOptions { get; init; } = "/root/.my.cnf";
 
     /// <summary>Runs statements as the server's root account, and returns the rows of all their results.</summary>
     /// <exception cref="ActionFailedException">The server has refused the login or a statement.</exception>
@@ -21,7 +25,6 @@ internal sealed record MySqlHost(string Name, string Unit, string Socket, string
     {
         var settings = new MySqlConnectionStringBuilder
         {
-            Server = Socket,
             ConnectionProtocol = MySqlConnectionProtocol.UnixSocket,
             UserID = "root",
             Password = await ReadPasswordAsync(),
@@ -33,24 +36,47 @@ internal sealed record MySqlHost(string Name, string Unit, string Socket, string
         };
         try
         {
+            await using var socket = new ServerSocket();
+            settings.Server = await socket.OpenAsync(Socket, Unit);
             await using var connection = new MySqlConnection(settings.ConnectionString);
             await connection.OpenAsync();
             return await MySqlServer.ReadRowsAsync(connection, sql, CancellationToken.None);
         }
-        catch (MySqlException exception)
+        catch (Exception exception) when (exception is MySqlException or SocketException or NotSupportedException)
         {
             throw new ActionFailedException(Explain(exception), exception);
         }
     }
 
-    public async Task<Dictionary<string, string>> ReadVariablesAsync() =>
-        (await QueryAsync("SHOW GLOBAL VARIABLES")).ToDictionary(
+    /// <exception cref="ActionFailedException">The server has refused, or its version or port is not a number.</exception>
+    public async Task<Dictionary<string, string>> ReadVariablesAsync()
+    {
+        var variables = (await QueryAsync("SHOW GLOBAL VARIABLES")).ToDictionary(
             row => row[0],
-            row => row[1],
+            row => row[^1],
             StringComparer.OrdinalIgnoreCase
         );
+        if (!Version.TryParse(variables.GetValueOrDefault("version", "").Split('-')[0], out _))
+        {
+            throw new ActionFailedException("The server's version is not a version number.");
+        }
 
-    private static async Task<string> ReadPasswordAsync()
+        if (
+            !ushort.TryParse(
+                variables.GetValueOrDefault("port"),
+                NumberStyles.None,
+                CultureInfo.InvariantCulture,
+                out _
+            )
+        )
+        {
+            throw new ActionFailedException("The server's port is not a port number.");
+        }
+
+        return variables;
+    }
+
+    private async Task<string> ReadPasswordAsync()
     {
         var lines = (await SystemSetup.ReadAsync(RootOptions) ?? "").Split('\n');
         var values = lines
@@ -59,17 +85,23 @@ internal sealed record MySqlHost(string Name, string Unit, string Socket, string
         return values.Select(parts => parts[1].Trim('"', '\'')).FirstOrDefault() ?? "";
     }
 
-    private string Explain(MySqlException exception) =>
+    private string Explain(Exception exception) =>
         exception switch
         {
-            { SqlState: "28000" } =>
+            MySqlException { SqlState: "28000" } =>
                 $"root cannot log in to the server through {Socket}. Use socket authentication, or put its password in {RootOptions}.",
-            { ErrorCode: MySqlErrorCode.UnableToConnectToHost } =>
+            SocketException or MySqlException { ErrorCode: MySqlErrorCode.UnableToConnectToHost } =>
                 $"The server does not respond on {Socket}. Start {Unit}.",
 
-            // A syntax error would quote a password.
-            { ErrorCode: MySqlErrorCode.ParseError } =>
+            MySqlException when exception.Message.Contains("strict-password-validation", StringComparison.Ordinal) =>
+                "A validation plugin refuses the hash of a password, and MariaDB would log the password itself. Run 'SET GLOBAL strict_password_validation = OFF' there until this command has ended.",
+
+            // A syntax error would quote a password's hash.
+            MySqlException { ErrorCode: MySqlErrorCode.ParseError } =>
                 "The server does not understand a statement. Ham4Db can set up MariaDB 10.6 and MySQL 8.0.26, or later.",
+
+            // The driver reports so what it does not allow, such as sending a file.
+            NotSupportedException => $"The server on {Socket} has made a request that root refuses.",
             _ => exception.Message,
         };
 }

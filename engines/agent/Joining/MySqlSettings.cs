@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Tls;
 
@@ -132,6 +133,7 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
     /// <summary>Whether the running server has the plugin that copies MySQL.</summary>
     public bool CanCopy => IsMariaDb || running.ContainsKey("clone_valid_donor_list");
 
+    /// <exception cref="ActionFailedException">The server has answered with a value that an option file cannot hold.</exception>
     public string ToOptionFile()
     {
         string[] plugins =
@@ -143,9 +145,7 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
             "# Written by Ham4Db, which replaces this file. Put your own settings in another one.",
             "[mysqld]",
             .. plugins.Select(plugin => $"plugin_load_add = {plugin}.so"),
-            .. All.Select(setting =>
-                $"{setting.Name} = {(setting.Name == "log_bin" ? BinaryLogName() : setting.Value)}"
-            ),
+            .. All.Select(LineOf),
             "",
         ];
         return string.Join('\n', lines);
@@ -155,10 +155,7 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
     public static string ToOptionFile(SharedSettings primary)
     {
         var lines = primary
-            .Inherited.Where(setting =>
-                Inherited.Contains(setting.Key)
-                && setting.Value.All(letter => char.IsAsciiLetterOrDigit(letter) || "_,+-:/".Contains(letter))
-            )
+            .Inherited.Where(setting => Inherited.Contains(setting.Key) && ForeignText.IsWord(setting.Value))
             .OrderBy(setting => setting.Key, StringComparer.Ordinal)
             .Select(setting => $"{OptionOf(setting.Key)} = \"{setting.Value}\"\n");
         return $"# What the primary had when this server was added. Ham4Db does not change this file again.\n[mysqld]\n{string.Concat(lines)}";
@@ -183,9 +180,20 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
     private string BinaryLogName()
     {
         var path = running.GetValueOrDefault("log_bin_basename", "");
-        var isInDataFolder = Path.GetDirectoryName(path) == running["datadir"].TrimEnd('/');
+        var isInDataFolder = Path.GetDirectoryName(path) == running.GetValueOrDefault("datadir")?.TrimEnd('/');
         var name = isInDataFolder ? Path.GetFileName(path) : path;
-        return name.Length > 0 && !name.Any(char.IsControl) ? name : "binlog";
+        return name.Length > 0 ? name : "binlog";
+    }
+
+    // Programs that run as root read the option files too, such as debian-start.
+    private string LineOf(MySqlSetting setting)
+    {
+        var value = setting.Name == "log_bin" ? BinaryLogName() : setting.Value;
+        return value == "*" || ForeignText.IsWord(value)
+            ? $"{setting.Name} = {value}"
+            : throw new ActionFailedException(
+                $"The server's {setting.Name} is too long or has special characters, so Ham4Db does not write it to an option file."
+            );
     }
 
     private bool IsInEffect(MySqlSetting setting) =>

@@ -40,7 +40,7 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
                 File.Delete(PlacementFile);
                 break;
             case SetupStep.SetupStartWithoutAcknowledging:
-                await SystemSetup.WriteAsync(PlacementFile, settings.ToPlacementFile(), SystemSetup.ForAll);
+                await ReplaceAsync(PlacementFile, settings.ToPlacementFile());
                 break;
             case SetupStep.SetupAwaitCopy:
                 await AwaitCopyAsync(request, running, settings);
@@ -61,6 +61,15 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         }
 
         return new();
+    }
+
+    /// <summary>Some hosts give the directory of the option files to the database account.</summary>
+    /// <returns>The file's former text; null if it is new.</returns>
+    private static async Task<string?> ReplaceAsync(string optionFile, string text)
+    {
+        var former = ForeignFiles.ReadUnlinked(optionFile);
+        await SystemSetup.WriteAsync(optionFile, text, SystemSetup.ForAll);
+        return former;
     }
 
     // Earlier MariaDB releases truncate their binary log after a crash.
@@ -169,7 +178,11 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         }
     }
 
-    private async Task AwaitCopyAsync(SetupRequest request, Dictionary<string, string> running, MySqlSettings settings)
+    private async Task AwaitCopyAsync(
+        SetupRequest request,
+        Dictionary<string, string> running,
+        MySqlSettings settings
+    )
     {
         if (!request.Confirmed && (await HoldsDataAsync() || await ReadSourcesAsync(settings.IsMariaDb) is not []))
         {
@@ -180,26 +193,18 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         string[] unlock =
             running.GetValueOrDefault("super_read_only") == "ON" ? ["SET GLOBAL super_read_only = OFF"] : [];
         await host.QueryAsync(
-            string.Join(
-                "; ",
-                [.. unlock, "SET SESSION sql_log_bin = 0", .. MySqlAccounts.AddAgent(request, settings.IsMariaDb)]
-            )
+            string.Join("; ", [.. unlock, "SET SESSION sql_log_bin = 0", .. MySqlAccounts.AddAgent(request, settings.IsMariaDb)])
         );
         await ConfigureAsync(installs: true, restarts: true, settings);
 
         // These take effect on the copy, which has the primary's named time zones.
         var inherited = Path.Combine(Path.GetDirectoryName(host.OptionFile)!, "zy-ham4db-inherited.cnf");
-        await SystemSetup.WriteAsync(
-            inherited,
-            MySqlSettings.ToOptionFile(request.Shared ?? new()),
-            SystemSetup.ForAll
-        );
+        await ReplaceAsync(inherited, MySqlSettings.ToOptionFile(request.Shared ?? new()));
     }
 
     private async Task ConfigureAsync(bool installs, bool restarts, MySqlSettings settings)
     {
-        var before = await SystemSetup.ReadAsync(host.OptionFile);
-        await SystemSetup.WriteAsync(host.OptionFile, settings.ToOptionFile(), SystemSetup.ForAll);
+        var before = await ReplaceAsync(host.OptionFile, settings.ToOptionFile());
 
         // That unit would let any client start a fenced server. Most servers do not have it.
         await SystemSetup.TryAsync(new("systemctl", ["disable", "--now", Path.ChangeExtension(host.Unit, "socket")]));
@@ -236,7 +241,7 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
             return;
         }
 
-        await SystemSetup.WriteAsync(host.OptionFile, formerOptions ?? "", SystemSetup.ForAll);
+        await ReplaceAsync(host.OptionFile, formerOptions ?? "");
         await SystemSetup.TryAsync(new("systemctl", ["restart", host.Unit]));
         throw new ActionFailedException(
             $"The server did not start with the new settings, so the old ones are back. See 'journalctl -u {host.Unit}'."

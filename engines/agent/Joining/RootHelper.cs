@@ -11,6 +11,10 @@ namespace Ham4Db.Agent.Joining;
 /// of MySQL and MariaDB. systemd starts this helper for each connection to a socket that only the server's account can open, so
 /// neither polkit nor sudo is needed. It takes only the fixed steps of <see cref="SetupStep"/>.
 /// </summary>
+/// <remarks>
+/// That account controls the requests, the server's socket and the server's answers. See <see cref="SetupNames"/>,
+/// <see cref="ServerSocket"/> and <see cref="ForeignText"/>.
+/// </remarks>
 internal sealed class RootHelper : IServerSetup
 {
     public const string SocketPath = "/run/ham4db-agent-helper.sock";
@@ -23,15 +27,16 @@ internal sealed class RootHelper : IServerSetup
     {
         await using var input = Console.OpenStandardInput();
         await using var output = Console.OpenStandardOutput();
-        var request = SetupRequest.Parser.ParseDelimitedFrom(input);
         SetupAnswer answer;
         try
         {
+            var request = ReadRequest(input);
             SetupNames.Check(request);
             answer = await server.RunAsync(request, CancellationToken.None);
         }
-        catch (Exception exception) when (exception is ActionFailedException or JoinException or IOException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
+            // The server's answers can be of any shape.
             answer = new() { Problems = { exception.Message } };
         }
 
@@ -69,6 +74,34 @@ internal sealed class RootHelper : IServerSetup
                     $"The agent's helper does not respond. Check 'systemctl status {Unit}.socket', or repeat 'ham4db-agent join'.",
                 },
             };
+        }
+    }
+
+    // The length comes first, in seven bits per byte. Three bytes limit a request to 2 MB.
+    private static SetupRequest ReadRequest(Stream input)
+    {
+        const string Refusal = "The request is damaged or too large.";
+        var (length, next) = (0, 0x80);
+        for (var shift = 0; shift < 21 && next >= 0x80; shift += 7)
+        {
+            next = input.ReadByte();
+            length |= (next & 0x7f) << shift;
+        }
+
+        if (next is < 0 or >= 0x80)
+        {
+            throw new ActionFailedException(Refusal);
+        }
+
+        try
+        {
+            var bytes = new byte[length];
+            input.ReadExactly(bytes);
+            return SetupRequest.Parser.ParseFrom(bytes);
+        }
+        catch (IOException exception)
+        {
+            throw new ActionFailedException(Refusal, exception);
         }
     }
 }

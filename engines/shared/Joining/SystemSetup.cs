@@ -89,6 +89,12 @@ internal static class SystemSetup
     /// <returns>The exit code, and what the program has printed.</returns>
     public static async Task<(int Code, string Output)> TryAsync(ProcessStartInfo start)
     {
+        if (Find(start.FileName) is not { } program)
+        {
+            return (-1, $"{start.FileName} is not installed.");
+        }
+
+        start.FileName = program;
         start.RedirectStandardInput = true;
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
@@ -108,4 +114,11 @@ internal static class SystemSetup
             return (-1, $"{start.FileName} is not installed.");
         }
     }
+
+    // .NET would look in the working directory first, which may belong to another account.
+    private static string? Find(string program) =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "/usr/sbin:/usr/bin:/sbin:/bin")
+            .Split(Path.PathSeparator)
+            .Select(folder => Path.Combine(folder, program))
+            .FirstOrDefault(path => Path.IsPathRooted(path) && File.Exists(path));
 }
