@@ -28,6 +28,7 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         var running = await host.ReadVariablesAsync();
         var settings = new MySqlSettings(host, running, request.Installs);
         var version = Version.Parse(running["version"].Split('-')[0]);
+        var accounts = new MySqlAccounts(settings.IsMariaDb, version, new(running));
         switch (request.Step)
         {
             case SetupStep.SetupSurvey:
@@ -43,17 +44,17 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
                 await ReplaceAsync(PlacementFile, settings.ToPlacementFile());
                 break;
             case SetupStep.SetupAwaitCopy:
-                await AwaitCopyAsync(request, running, settings);
+                await AwaitCopyAsync(request, running, settings, accounts);
                 break;
             case SetupStep.SetupAddAccounts:
-                await WriteAsync(running, MySqlAccounts.Add(request, settings.IsMariaDb, version));
+                await WriteAsync(running, accounts.Add(request));
                 break;
             case SetupStep.SetupDropAccounts:
-                await WriteAsync(running, MySqlAccounts.Drop(request, settings.IsMariaDb));
+                await WriteAsync(running, accounts.Drop(request));
                 await DisconnectAsync(request.Replica.User);
                 break;
             case SetupStep.SetupAddDatabase:
-                await WriteAsync(running, MySqlAccounts.AddDatabase(request, settings.IsMariaDb));
+                await WriteAsync(running, accounts.AddDatabase(request));
                 break;
             case SetupStep.SetupReloadCertificate:
                 await ReloadCertificateAsync(settings);
@@ -181,7 +182,8 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
     private async Task AwaitCopyAsync(
         SetupRequest request,
         Dictionary<string, string> running,
-        MySqlSettings settings
+        MySqlSettings settings,
+        MySqlAccounts accounts
     )
     {
         if (!request.Confirmed && (await HoldsDataAsync() || await ReadSourcesAsync(settings.IsMariaDb) is not []))
@@ -193,7 +195,7 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         string[] unlock =
             running.GetValueOrDefault("super_read_only") == "ON" ? ["SET GLOBAL super_read_only = OFF"] : [];
         await host.QueryAsync(
-            string.Join("; ", [.. unlock, "SET SESSION sql_log_bin = 0", .. MySqlAccounts.AddAgent(request, settings.IsMariaDb)])
+            string.Join("; ", [.. unlock, "SET SESSION sql_log_bin = 0", .. accounts.AddAgent(request)])
         );
         await ConfigureAsync(installs: true, restarts: true, settings);
 

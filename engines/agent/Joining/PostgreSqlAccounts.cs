@@ -37,7 +37,7 @@ internal static class PostgreSqlAccounts
 
     public static IEnumerable<string> AddDatabase(SetupRequest request) =>
         [
-            Create(request.Owner.User, $"LOGIN PASSWORD '{request.Owner.Password}'"),
+            Create(request.Owner.User, $"LOGIN {Identify(request.Owner)}"),
             $"""SELECT 'CREATE DATABASE {Quote(request.Database)} OWNER {Quote(request.Owner.User)} ENCODING ''UTF8'' TEMPLATE template0' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{request.Database}') \gexec""",
         ];
 
@@ -45,7 +45,9 @@ internal static class PostgreSqlAccounts
         [Create(login.User, ""), $"ALTER ROLE {Quote(login.User)} NOLOGIN NOSUPERUSER PASSWORD NULL"];
 
     private static string[] Enable(Login login) =>
-        [Create(login.User, ""), $"ALTER ROLE {Quote(login.User)} LOGIN REPLICATION PASSWORD '{login.Password}'"];
+        [Create(login.User, ""), $"ALTER ROLE {Quote(login.User)} LOGIN REPLICATION {Identify(login)}"];
+
+    private static string Identify(Login login) => $"PASSWORD '{ScramVerifier.Of(login.Password)}'";
 
     private static string Create(string role, string options) =>
         $"DO $$ BEGIN CREATE ROLE {Quote(role)} {options}; EXCEPTION WHEN duplicate_object THEN NULL; END $$";

@@ -16,9 +16,9 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
     private const int KeptWalMegabytes = 1024;
     private const int MostSlotMegabytes = 100 * 1024;
 
-    // No statement with a password may reach the server's log.
+    // A password's verifier stays out of the log and the statistics too.
     private const string Preamble =
-        "SET log_statement = none; SET log_min_error_statement = panic; SET log_min_duration_statement = -1; SET client_min_messages = error; SET password_encryption = 'scram-sha-256';";
+        "SET log_statement = none; SET log_min_error_statement = panic; SET log_min_duration_statement = -1; SET client_min_messages = error; SET pg_stat_statements.track = none;";
 
     private const string HoldsData = """
         SELECT EXISTS (SELECT FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1'))
