@@ -114,6 +114,14 @@ public sealed class RollingRestartTests
             settings["SwitchoverBudgetMilliseconds"] = 20_000;
         });
         await cluster.StartAgentsAsync();
+
+        // Right after the agents have registered, "healthy" is still the verdict on a cluster without them.
+        await cluster.UntilAsync("the verdict includes the agents", async () =>
+            await cluster.GetAsync(cluster.ClusterPath) is var verdict
+            && verdict.Contains("\"healthy\"", StringComparison.Ordinal)
+            && !verdict.Contains("\"no-agent\"", StringComparison.Ordinal)
+            && !verdict.Contains("\"agent-unanswered\"", StringComparison.Ordinal)
+        );
     }
 
     private static async Task UntilStepAsync(RoutedCluster cluster, int step)

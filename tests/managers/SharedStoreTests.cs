@@ -30,6 +30,8 @@ public sealed class SharedStoreTests
         await old.RestartAsync(cancellationToken: Cancelled);
         await house.UntilWholeAsync();
 
+        // The former primary replicates before its rejoin has ended, and before any manager has seen that.
+        await house.UntilWellAsync();
         (old, prober) = (await house.PrimaryAsync(), await house.FindProberAsync());
         prober.Signal("STOP");
         old.Kill();
@@ -298,39 +300,36 @@ public sealed class SharedStoreTests
             ).All(lost => lost.Count == 0)
         );
 
-    // What scripts and load balancers ask, whichever manager they have.
+    // What scripts and load balancers ask, whichever manager they have. Each answers from its last look at the store,
+    // and a manager that is slow for three seconds drops out of the others' lists for that time.
     private static async Task AnswerAsOrchestratorAsync(House house)
     {
-        var lead = await house.FindLeadAsync();
-        foreach (var manager in house.Managers)
-        {
-            Assert.Equal(
-                manager == lead ? "Leader" : "Follower",
-                (await manager.TryGetAsync("api/raft-state"))?.GetString()
-            );
-            Assert.Equal(lead!.Address.Authority, (await manager.TryGetAsync("api/raft-leader"))?.GetString());
-            Assert.Equal("healthy", (await manager.TryGetAsync("api/raft-health"))?.GetString());
-            Assert.Equal(
-                house.Managers.Select(m => m.Address.Authority).Order(),
-                (await manager.TryGetAsync("api/raft-peers"))
-                    ?.EnumerateArray()
-                    .Select(peer => peer.GetString()!)
-                    .Order()
-            );
-            Assert.Equal(manager == lead ? 200 : 503, await manager.StatusAsync("api/leader-check/503"));
-            var details = (await manager.TryGetAsync("api/status"))?.GetProperty("Details");
-            Assert.Equal(
-                (manager == lead, 3),
-                (
-                    details!.Value.GetProperty("IsRaftLeader").GetBoolean(),
-                    details.Value.GetProperty("AvailableNodes").GetArrayLength()
-                )
-            );
-        }
+        ManagerProcess? lead = null;
+        await house.UntilAsync("all name the same leader and peers", async () =>
+            (lead = await house.FindLeadAsync()) is { } found
+            && (await Task.WhenAll(house.Managers.Select(manager => AgreesAsync(house, manager, found)))).All(agrees =>
+                agrees
+            )
+        );
 
         var next = house.Managers.First(manager => manager != lead);
         Assert.StartsWith("200", await next.PostAsync($"api/raft-yield/{next.Address.Authority}", new { }));
         await house.UntilAsync("the lead was handed over", async () => await house.FindLeadAsync() == next);
+    }
+
+    private static async Task<bool> AgreesAsync(House house, ManagerProcess manager, ManagerProcess lead)
+    {
+        var isLead = manager == lead;
+        var peers = (await manager.TryGetAsync("api/raft-peers"))?.EnumerateArray().Select(peer => peer.GetString())
+            ?? [];
+        var details = (await manager.TryGetAsync("api/status"))?.GetProperty("Details");
+        return peers.Order().SequenceEqual(house.Managers.Select(m => m.Address.Authority).Order())
+            && (await manager.TryGetAsync("api/raft-state"))?.GetString() == (isLead ? "Leader" : "Follower")
+            && (await manager.TryGetAsync("api/raft-leader"))?.GetString() == lead.Address.Authority
+            && (await manager.TryGetAsync("api/raft-health"))?.GetString() == "healthy"
+            && await manager.StatusAsync("api/leader-check/503") == (isLead ? 200 : 503)
+            && details?.GetProperty("IsRaftLeader").GetBoolean() == isLead
+            && details?.GetProperty("AvailableNodes").GetArrayLength() == 3;
     }
 
     private static async Task<TimeSpan> RecoverAsync(

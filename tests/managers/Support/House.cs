@@ -118,9 +118,7 @@ internal sealed class House : IAsyncDisposable
     private async Task StartManagersAsync()
     {
         await Task.WhenAll(Managers.Select(manager => manager.StartAsync()));
-        await UntilAsync("every manager shows the cluster", async () =>
-            (await Task.WhenAll(Managers.Select(IsWellAsync))).All(isWell => isWell)
-        );
+        await UntilWellAsync();
         await UntilAsync("one of them leads", async () => await FindLeadAsync() is not null);
         await UntilAsync("the shards are shared out", () =>
         {
@@ -258,6 +256,12 @@ internal sealed class House : IAsyncDisposable
         var (host, port) = await FindPrimaryAsync(default);
         return Topology.Servers.Single(server => server.Port == port && server.Host == host);
     }
+
+    /// <summary>Waits until every running manager shows all servers, and none with a problem.</summary>
+    public Task UntilWellAsync() =>
+        UntilAsync("every manager shows the cluster", async () =>
+            (await Task.WhenAll(Managers.Where(manager => manager.IsRunning).Select(IsWellAsync))).All(isWell => isWell)
+        );
 
     /// <summary>Waits until one server takes writes and all others replicate from it.</summary>
     public Task UntilWholeAsync() => UntilAsync("one takes writes and all others follow it", async () =>
