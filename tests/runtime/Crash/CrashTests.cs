@@ -9,14 +9,17 @@ public sealed class CrashTests
 {
     private const int Kills = 30;
     private const int Seed = 1;
+    private const int MostSteps = 12;
 
-    // The last process completes the rounds of all that were killed.
-    private static readonly TimeSpan FinishLimit = Wait.Limit * 5;
+    private static readonly TimeSpan Idling = TimeSpan.FromMilliseconds(100);
+
+    // A killed process loses nothing that it has written, so waiting for a busy disk would prove nothing.
+    private static readonly string Parent = Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath();
 
     [Fact]
     public async Task Nothing_is_lost_or_doubled_however_often_the_process_is_killed()
     {
-        var folder = Directory.CreateTempSubdirectory("ham4db-crash-").FullName;
+        var folder = Path.Combine(Parent, $"ham4db-crash-{Guid.NewGuid():N}");
         var random = new Random(Seed);
         for (var i = 0; i < Kills; i++)
         {
@@ -24,11 +27,12 @@ public sealed class CrashTests
             try
             {
                 // One in five while it starts, the others while it works.
-                if (random.Next(5) > 0)
+                var works = random.Next(5) > 0;
+                if (works)
                 {
-                    Assert.Equal("ready", await victim.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
+                    await AwaitWorkAsync(victim, steps: random.Next(1, MostSteps));
                 }
-                await Task.Delay(random.Next(250), TestContext.Current.CancellationToken);
+                await Task.Delay(random.Next(works ? 30 : 250), TestContext.Current.CancellationToken);
                 Assert.False(victim.HasExited, "it ended by itself");
             }
             finally
@@ -40,7 +44,7 @@ public sealed class CrashTests
 
         var report = await FinishAsync(folder);
         var rounds = report.Outputs.Count;
-        Assert.True(rounds > 0, "no round has begun");
+        Assert.True(rounds > 1, "the kills have not spanned a whole round");
         Assert.All(report.Outputs, output => Assert.Equal($"{Rounds.Length}", output));
         Assert.Equal(rounds * Rounds.Length, report.States["calls"]);
         Assert.Equal(rounds * (Rounds.Length / 10) * 2, report.States["children"]);
@@ -54,8 +58,8 @@ public sealed class CrashTests
         using var last = Start(folder, "finish");
         try
         {
-            Assert.Equal("ready", await last.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
-            var report = await last.StandardOutput.ReadLineAsync().WaitAsync(FinishLimit);
+            Assert.Equal("ready", await SkipStepsAsync(last));
+            var report = await SkipStepsAsync(last);
             await last.WaitForExitAsync().WaitAsync(Wait.Limit);
             Assert.Equal(0, last.ExitCode);
             return JsonSerializer.Deserialize<CrashReport>(report!)!;
@@ -67,6 +71,46 @@ public sealed class CrashTests
                 last.Kill();
             }
         }
+    }
+
+    // Counting steps instead of milliseconds gives every process work to lose, however busy the machine is.
+    private static async Task AwaitWorkAsync(Process host, int steps)
+    {
+        Assert.Equal("ready", await SkipStepsAsync(host));
+        for (var step = 0; step < steps; step++)
+        {
+            Assert.Equal(Rounds.Step, await ReadLineAsync(host));
+        }
+    }
+
+    /// <returns>The next line that is not a step.</returns>
+    private static async Task<string?> SkipStepsAsync(Process host)
+    {
+        var line = await ReadLineAsync(host);
+        while (line == Rounds.Step)
+        {
+            line = await ReadLineAsync(host);
+        }
+
+        return line;
+    }
+
+    // A start compiles for seconds of processor time, which a busy machine stretches beyond any limit on the clock.
+    // A host has failed if it idles or spins without printing.
+    private static async Task<string?> ReadLineAsync(Process host)
+    {
+        var reading = host.StandardOutput.ReadLineAsync();
+        var before = TimeSpan.Zero;
+        while (await Task.WhenAny(reading, Task.Delay(Wait.Limit, TestContext.Current.CancellationToken)) != reading)
+        {
+            host.Refresh();
+            var used = host.TotalProcessorTime;
+            Assert.True(used - before > Idling, "the host has stalled");
+            Assert.True(used < Wait.Limit, "the host spins");
+            before = used;
+        }
+
+        return await reading;
     }
 
     private static Process Start(string folder, string mode) =>

@@ -10,6 +10,9 @@ public static class Rounds
     /// <summary>Activities of a round.</summary>
     public const int Length = 40;
 
+    /// <summary>The line that each activity of a round prints.</summary>
+    public const string Step = "step";
+
     private static readonly EntityInstanceId Calls = new(nameof(Tally), "calls");
     private static readonly EntityInstanceId Children = new(nameof(Tally), "children");
     private static readonly EntityInstanceId A = new(nameof(Tally), "a");
@@ -56,6 +59,7 @@ public static class Rounds
     [Function(nameof(Increment))]
     public static async Task<int> Increment([ActivityTrigger] int number)
     {
+        Console.WriteLine(Step);
         await Task.Delay(3);
         return number + 1;
     }
