@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using Google.Protobuf;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
-using Ham4Db.Engines.Shared.Joining;
 
 namespace Ham4Db.Agent.Joining;
 
