@@ -19,9 +19,9 @@ internal static partial class Log
     [LoggerMessage(
         4203,
         LogLevel.Warning,
-        "{Key}: cannot replicate from {Source} with its present data ({State}); rebuilding it, which discards its unreplicated transactions"
+        "{Key}: cannot replicate from {Source} with its present data; rebuilding it, which discards its unreplicated transactions"
     )]
-    public static partial void Rebuilding(ILogger logger, InstanceKey key, InstanceKey source, string state);
+    public static partial void Rebuilding(ILogger logger, InstanceKey key, InstanceKey source);
 
     [LoggerMessage(4204, LogLevel.Information, "{Key}: {Action} by its agent, for {Uid}")]
     public static partial void Acting(ILogger logger, InstanceKey key, string action, string uid);

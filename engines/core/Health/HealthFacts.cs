@@ -49,6 +49,9 @@ public sealed record HealthFacts(ClusterTopology Topology, IReadOnlyList<Finding
     /// <summary>Why the last rejoin failed, for each former primary that its agent has stopped.</summary>
     public IReadOnlyList<(InstanceKey Key, string Problem)> FailedRejoins { get; init; } = [];
 
+    /// <summary>The former primaries whose rejoin is not retried, because an operator has to decide about their data.</summary>
+    public IReadOnlyList<InstanceKey> HeldRejoins { get; init; } = [];
+
     /// <summary>The differences from the desired state.</summary>
     public IReadOnlyList<Difference> Differences { get; init; } = [];
 }

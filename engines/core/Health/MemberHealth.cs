@@ -117,17 +117,23 @@ public static class MemberHealth
     {
         var names = string.Join(", ", members.Take(MostNamed).Select(member => member.Key));
         var more = members.Count > MostNamed ? $" (+{members.Count - MostNamed})" : "";
-        if (
-            rule.Code is HealthCode.FormerPrimaryDown or HealthCode.FormerPrimaryNotRejoined
-            && facts.FailedRejoins.FirstOrDefault(failed => members.Exists(member => member.Key == failed.Key))
-                is (var key, { } problem)
-        )
+        var (key, problem) = facts.FailedRejoins.FirstOrDefault(failed =>
+            members.Exists(member => member.Key == failed.Key)
+        );
+        var isHeld = problem is not null && facts.HeldRejoins.Contains(key);
+        if (isHeld && rule.Code == HealthCode.FormerPrimaryDiverged)
         {
+            return new(rule.Code, rule.State, $"{rule.Describe(names + more)} {problem}", ShowOwnTransactions(key));
+        }
+
+        if (problem is not null && rule.Code is HealthCode.FormerPrimaryDown or HealthCode.FormerPrimaryNotRejoined)
+        {
+            var retry = isHeld ? "" : " The rejoin is retried automatically.";
             return new(
                 rule.Code,
                 rule.State,
-                $"{NotRejoined(names + more)} The rejoin is retried automatically. {problem}",
-                $"ham4db rejoin {key}"
+                $"{NotRejoined(names + more)}{retry} {problem}",
+                isHeld ? ShowOwnTransactions(key) : $"ham4db rejoin {key}"
             );
         }
 

@@ -56,24 +56,20 @@ internal sealed class OpenGaussSetBack(
         var state = AgentStatus.DescribeState(instance);
 
         // A standby that has merely lost the new primary may have acknowledged its last commits.
-        var isExpendable = options.RebuildsOldPrimary || (order.CommitsWaited && AgentStatus.IsRefused(instance));
-        if (FollowsAnother(old.Key, instance, successor.Key) || (order.CommitsWaited && !isExpendable))
+        var mayFollow = order.CommitsWaited && !options.RebuildsOldPrimary && !AgentStatus.IsRefused(instance);
+        if (mayFollow || FollowsAnother(old.Key, instance, successor.Key))
         {
             throw new InstanceOperationException($"{old.Key} does not replicate from {successor.Key}: {state}.");
         }
 
         await StopAsync(old.Key, order, cancellationToken);
-        if (isExpendable)
-        {
-            Log.Rebuilding(logger, old.Key, successor.Key, state);
-        }
         return new OwnTransactions(
             null,
             AreBeforeRestart: false,
             $"it cannot replicate with its present data ({state}), and its unreplicated transactions cannot be counted"
         )
         {
-            AreExpendable = isExpendable,
+            AreExpendable = options.RebuildsOldPrimary,
         };
     }
 
@@ -109,6 +105,10 @@ internal sealed class OpenGaussSetBack(
                 $"{key} no longer replicates from {source}: {AgentStatus.DescribeState(instance)}."
             );
         }
+        if (order.DiscardsOwn)
+        {
+            Log.Rebuilding(logger, key, source);
+        }
         var warnings = await base.FollowAsync(key, source, order, limit, cancellationToken);
 
         // If that primary fails before it streams, a failover has to compare this copy like any other standby.
@@ -139,6 +139,13 @@ internal sealed class OpenGaussSetBack(
     /// <inheritdoc/>
     /// <remarks>One that is fenced may run as a standby to see whether it follows; it is not one yet.</remarks>
     protected override bool IsStandby(Instance instance) => AgentStatus.IsStandby(instance) && !instance.Fenced;
+
+    // A primary sends WAL only to a standby that it has accepted. Such a standby acknowledges commits, so a failover
+    // must know it as one.
+    private static bool HasAdvanced(Instance first, Instance now) =>
+        first.Positions is { Received: > 0 } before
+        && now.Positions?.Received > before.Received
+        && now.Positions.Replayed > Math.Max(before.Received, before.Replayed);
 
     // Only a newer failover does that to a rejoining server, whose rejoin then has to begin again.
     private static bool IsLockedOut(Instance instance) => instance.ConnectionMode == ConnectionMode.ConnectionProhibit;
@@ -182,7 +189,7 @@ internal sealed class OpenGaussSetBack(
             await ActAsync(key, order, release, options.ActionTimeout, cancellationToken);
         }
 
-        (int Receiver, long Since)? seen = null;
+        (Instance First, long Since)? seen = null;
         return await look.UntilAsync(
             key,
             instance =>
@@ -191,11 +198,12 @@ internal sealed class OpenGaussSetBack(
                 {
                     seen = null;
                 }
-                else if (seen?.Receiver != instance.Receiver.Pid)
+                else if (seen?.First.Receiver.Pid != instance.Receiver.Pid)
                 {
-                    seen = (instance.Receiver.Pid, time.GetTimestamp());
+                    seen = (instance, time.GetTimestamp());
                 }
-                return seen is { Since: var since } && time.GetElapsedTime(since) >= FollowsFor;
+                return seen is var (first, since)
+                    && (HasAdvanced(first, instance) || time.GetElapsedTime(since) >= FollowsFor);
             },
             options.RejoinTimeout,
             cancellationToken,

@@ -172,6 +172,7 @@ public static class ServiceRegistration
         services.AddSingleton<RejoinOldPrimary>();
         services.AddSingleton<RejoinReplica>();
         services.AddSingleton<LostTransactions>();
+        services.AddSingleton<LogProver>();
         services.AddSingleton<RebuildPlanning>();
         services.AddSingleton<ReplicaAttachment>();
         services.AddSingleton<ReplicaMover>();

@@ -333,6 +333,27 @@ public sealed class HealthVerdictTests
         Assert.Equal(TestFleet.Key(expected), plan.Candidate);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_rejoin_that_waits_for_an_operator_says_why(bool wasLossless)
+    {
+        var fleet = WithFormerPrimary(TestFleet.Oracle())
+            .Member([4], m => m with { IsDiverged = true, WasReplacedWithoutLoss = wasLossless });
+
+        var health = HealthVerdict.Judge(
+            Facts(fleet) with
+            {
+                FailedRejoins = [(TestFleet.Key(4), "The export is incomplete.")],
+                HeldRejoins = [TestFleet.Key(4)],
+            }
+        );
+
+        var reason = Assert.Single(health.Reasons, one =>
+            one.Code.StartsWith("former-primary", StringComparison.Ordinal)
+        );
+        Assert.EndsWith("The export is incomplete.", reason.Description, StringComparison.Ordinal);
+        Assert.DoesNotContain("retried", reason.Description, StringComparison.Ordinal);
+    }
+
     private static TestFleet WithFormerPrimary(TestFleet fleet) =>
         fleet
             .Snapshot([4], s => s with { Replication = null, IsReadOnly = true })

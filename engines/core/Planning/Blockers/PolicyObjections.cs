@@ -204,7 +204,9 @@ static class PolicyObjections
         )
         && context.Topology.SiteOf(context.Old).All(member => member.IsLastCheckValid || member.Key == context.Old.Key)
         && LossEstimate.FindAbsent(context).Count == 0
-        && new Acknowledgers(context).FindUntold().Count == 0;
+        && new Acknowledgers(context) is var acknowledgers
+        && acknowledgers.FindUntold().Count == 0
+        && acknowledgers.FindKeptDown().Count == 0;
 
     /// <summary>A switchover stops writes, so anything that could prolong that or leave a replica behind is checked first.</summary>
     static IEnumerable<PlanBlocker> Handover(CandidateAssessment candidate)

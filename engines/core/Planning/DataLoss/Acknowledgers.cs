@@ -96,6 +96,10 @@ sealed class Acknowledgers
                 .Select(member => member.Key),
         ];
 
+    /// <summary>The fenced servers that may have more than any replica. Only their agents respond, which shows no log.</summary>
+    public IReadOnlyList<InstanceKey> FindKeptDown() =>
+        [.. _strays.Where(member => member.IsKeptDown() && MayHaveJoined(member)).Select(member => member.Key)];
+
     // What a restart has discarded of a known final position is a known loss, and needs no suspicion.
     bool MayForgetAtRestart(ClusterMember member) =>
         !_isFinalKnown

@@ -110,12 +110,14 @@ public sealed partial class AutoRebuild(
         var isChosen = ClusterNames.Of(options, topology).AreChosenBy(options.AutoRebuildClusterFilters);
         return state
             .Demoted.Where(d => d.ApprovalUid.Length == 0 && (d.AwaitsDecision || d.Key.Engine == DatabaseEngine.MySql))
-            .Where(d =>
-                (isChosen && !d.WasRebuildTried) || (d.IsRebuiltAutomatically() && MayTry(state, d.Key, d.At, now))
-            )
+            .Where(d => (isChosen && !d.WasRebuildTried) || (IsRetried(d) && MayTry(state, d.Key, d.At, now)))
             .Select(d => topology.Members.GetValueOrDefault(d.Key))
             .OfType<ClusterMember>()
             .Where(member => member.IsDiverged);
+
+        // No export of openGauss is complete, so each further attempt would only save its WAL again.
+        static bool IsRetried(DemotedInstance demotion) =>
+            demotion.IsRebuiltAutomatically() && demotion.Key.Engine != DatabaseEngine.OpenGauss;
     }
 
     private static IEnumerable<ClusterMember> FindRefusedRejoins(

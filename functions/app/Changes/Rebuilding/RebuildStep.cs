@@ -190,8 +190,8 @@ public sealed class RebuildStep(
         {
             return rebuild.Finish();
         }
-        return !export.Allows(replacement, key.Engine)
-            ? rebuild.Finish("The export may be incomplete, so an operator has to start the rebuild.")
+        return ReplacementGate.WhyNot(key, replacement, export, LogProof.None) is { } refusal
+            ? rebuild.Finish(refusal)
             : rebuild.Enter(RebuildPhase.Install) with
             {
                 MayBeInstalled = true,

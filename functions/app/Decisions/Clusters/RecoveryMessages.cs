@@ -88,6 +88,9 @@ public sealed record RejoinReport(InstanceKey Key, string Problem, string? Erran
     /// <summary>It committed after a restart without waiting for a replica, so clients saw those commits succeed.</summary>
     public bool WroteAlone { get; init; }
 
+    /// <summary>Nothing proves that the primary has every acknowledged commit in its log.</summary>
+    public bool MayHoldLastCopy { get; init; }
+
     /// <summary>It came back with everything that it had committed, and its successor has all of that.</summary>
     public bool RulesOutLoss { get; init; }
 }

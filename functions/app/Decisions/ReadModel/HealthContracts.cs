@@ -49,6 +49,7 @@ internal static class StoredHealth
                         .State.Demoted.Where(d => d is { IsBegun: true, Problem.Length: > 0 })
                         .Select(d => (d.Key, d.Problem)),
                 ],
+                HeldRejoins = [.. view.State.Demoted.Where(d => d.AwaitsDecision).Select(d => d.Key)],
                 FailedChecks = [.. view.Record.FailedChecks, .. HookCatalog.Check(view.Options)],
             }
         );

@@ -32,6 +32,7 @@ internal sealed class ForgetTransactionsStep(FleetStore store, LostTransactions 
                 run.Step.Target,
                 run.Ticket.Uid,
                 Replacement.KeepsTables,
+                LogProof.None,
                 cancellationToken
             );
             if (refusal is not null)

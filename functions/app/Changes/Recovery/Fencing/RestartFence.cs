@@ -61,7 +61,7 @@ internal static class RestartFence
         long epoch
     )
     {
-        if (demoted.Key.Engine != DatabaseEngine.PostgreSql || FindAgent(engines, demoted.Key) is not { } agent)
+        if (FindAgent(engines, demoted.Key) is not { } agent)
         {
             return;
         }

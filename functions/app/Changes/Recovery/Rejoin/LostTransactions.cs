@@ -13,24 +13,35 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
     /// <summary>The step in the timeline.</summary>
     public const string Step = "export-lost-transactions";
 
-    /// <summary>Saves them before an operation destroys them. Does nothing without an agent that can.</summary>
+    /// <summary>Saves them before an operation destroys them, and asks the <see cref="ReplacementGate"/>.</summary>
     /// <returns>Why the replacement must not begin; null if it may.</returns>
     public async Task<string?> SaveAsync(
         string clusterId,
         InstanceKey key,
         string uid,
         Replacement replacement,
+        LogProof proof,
         CancellationToken cancellationToken
     )
     {
+        if (proof == LogProof.NothingOwn)
+        {
+            return ReplacementGate.WhyNot(key, replacement, export: null, proof);
+        }
+
         var started = time.GetUtcNow();
         var isForced = replacement == Replacement.Forced;
         ExportOutcome? export = null;
         try
         {
             var host = await agents.InspectAsync(key, cancellationToken);
+            if (host is null)
+            {
+                return ReplacementGate.WhyNot(key, replacement, export: null, proof);
+            }
+
             // A half-built server has passed this check before, but its agent still has to learn of a forced order.
-            if (host is null || IsReplacing(host, uid) || (host.HalfBuilt && !isForced))
+            if (IsReplacing(host, uid) || (host.HalfBuilt && !isForced))
             {
                 return null;
             }
@@ -53,14 +64,8 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
                 cancellationToken
             );
         }
-        if (export.Allows(replacement, key.Engine))
-        {
-            return null;
-        }
-        var remedy = export.HasFailed
-            ? "Fix the cause and repeat the request."
-            : $"'ham4db rebuild {key}' keeps the old data.";
-        return $"{export.Note} The data was not changed. {remedy}";
+
+        return ReplacementGate.WhyNot(key, replacement, export, proof);
     }
 
     /// <summary>Saves them before an operation that takes <c>force</c>, and throws if the operation must not continue.</summary>
@@ -72,7 +77,7 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
     )
     {
         var replacement = isForced ? Replacement.Forced : Replacement.Requested;
-        var refusal = await SaveAsync(ticket.ClusterId, key, ticket.Uid, replacement, cancellationToken);
+        var refusal = await SaveAsync(ticket.ClusterId, key, ticket.Uid, replacement, LogProof.None, cancellationToken);
         if (refusal is not null)
         {
             throw new InstanceOperationException($"{refusal} With force=true the operation runs anyway.");

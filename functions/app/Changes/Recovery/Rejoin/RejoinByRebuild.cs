@@ -17,6 +17,7 @@ public sealed class RejoinByRebuild(
     RecoveryTimeline timeline,
     DataOwnership ownership,
     LostTransactions lost,
+    LogProver prover,
     TimeProvider time
 )
 {
@@ -116,8 +117,11 @@ public sealed class RejoinByRebuild(
             }
             var rulesOutLoss = false;
             var isForced = isApproved && demotion.IsApprovalForced;
-            var needsExport = isForced || (isApproved && !state.IsUnderWay);
             var replacement = isForced ? Replacement.Forced : Replacement.Requested;
+            var proof = LogProof.None;
+
+            // What this order has begun has passed the gate, and only its end leaves a server that can start.
+            var hasPassed = !isForced && (state.IsUnderWay || (state.IsStandby && !isApproved));
             if (state is { IsUnderWay: false, IsStandby: false })
             {
                 await EnsureInChargeAsync(ticket, cancellationToken);
@@ -141,7 +145,13 @@ public sealed class RejoinByRebuild(
                     }
 
                     var own = await setBack.ReadOwnAsync(old, successor, order, cancellationToken);
-                    if (!IsSafe(own, demotion))
+                    proof = own.Commits == 0 ? LogProof.NothingOwn : LogProof.None;
+                    if (own.Commits != 0 && isKept == true && !own.AreExpendable)
+                    {
+                        proof = await prover.ProveAsync(ticket.ClusterId, demotion, successor.Key, cancellationToken);
+                    }
+
+                    if (!IsWanted(own, demotion, proof))
                     {
                         // Uncounted transactions get no automatic copy later, so a missing answer must not decide.
                         if (own.Commits is null && demotion.WasProtected && isKept is null)
@@ -155,6 +165,7 @@ public sealed class RejoinByRebuild(
                             $"{key} stays down to prevent data loss: {own.Description}, and {successor.Key} never received them. Inspect them, or export and discard them with 'ham4db rebuild {key}'."
                         ) with
                         {
+                            MayHoldLastCopy = own.Commits is null && key.Engine == DatabaseEngine.OpenGauss,
                             // A fenced server's settings no longer show that its commits waited.
                             WroteAlone =
                                 !own.AreBeforeRestart
@@ -165,12 +176,7 @@ public sealed class RejoinByRebuild(
                                 : "",
                         };
                     }
-                    if (own.AreExpendable)
-                    {
-                        await EnsureSameProcessAsync(successor, cancellationToken);
-                    }
-                    order = order with { DiscardsOwn = own.AreExpendable };
-                    needsExport = own.Commits != 0;
+                    order = order with { DiscardsOwn = proof != LogProof.NothingOwn };
                     rulesOutLoss = own is { Commits: 0, ReachesFork: true } && CommitLacks.SurvivesCrash(old);
                     replacement = own.AreExpendable ? Replacement.Requested : Replacement.Automatic;
                 }
@@ -182,13 +188,24 @@ public sealed class RejoinByRebuild(
                 await ownership.EnsureAsync(key, cancellationToken);
                 order = order with { Server = await ownership.IdentifyAsync(key, cancellationToken) };
             }
-            if (needsExport)
+            if (!hasPassed)
             {
-                var refusal = await lost.SaveAsync(ticket.ClusterId, key, order.Uid, replacement, cancellationToken);
+                var refusal = await lost.SaveAsync(
+                    ticket.ClusterId,
+                    key,
+                    order.Uid,
+                    replacement,
+                    proof,
+                    cancellationToken
+                );
                 if (refusal is not null)
                 {
                     return Decision($"{refusal} 'ham4db rejoin {key} --discard --force' rejoins it anyway.");
                 }
+            }
+            if (!hasPassed && !isApproved)
+            {
+                await EnsureSameProcessAsync(successor, cancellationToken);
             }
             await EnsureInChargeAsync(ticket, cancellationToken);
             await timeline.StepAsync(
@@ -232,10 +249,11 @@ public sealed class RejoinByRebuild(
             ? OlderState.WrittenSinceStart(old)
             : ErrantTransactions.LeftBehind(old, successor, demotion.PromotedAt).ToString()!;
 
-    // If the primary confirms only replicated commits, no client has seen its unreplicated transactions succeed.
-    private static bool IsSafe(OwnTransactions own, DemotedInstance demotion) =>
+    // Even if they can be exported, an operator looks at commits that a client may have seen succeed.
+    private static bool IsWanted(OwnTransactions own, DemotedInstance demotion, LogProof proof) =>
         own.AreExpendable
-        || own.Commits == 0
+        || proof == LogProof.NothingOwn
+        || (demotion.Key.Engine == DatabaseEngine.OpenGauss && proof == LogProof.NeverAcknowledged)
         || (own is { Commits: not null, AreBeforeRestart: true } && demotion.WasLossless);
 
     // A successor that has restarted may have been restored, and the former primary may then hold the only copy of its
@@ -309,7 +327,7 @@ public sealed class RejoinByRebuild(
         }
     }
 
-    // A successor that was restored in the meantime refuses this server too, which may then have its lost commits.
+    // The logs were compared with this process. A successor that was restored since may have lost what they shared.
     private async Task EnsureSameProcessAsync(InstanceSnapshot successor, CancellationToken cancellationToken)
     {
         var outcome = await engines

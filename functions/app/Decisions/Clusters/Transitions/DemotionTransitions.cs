@@ -219,7 +219,8 @@ internal static class DemotionTransitions
             ErrantGtidSet = report.ErrantGtidSet,
             OwnLog = report.OwnLog,
             IsBegun = report.IsBegun,
-            MayHaveCommitted = demoted.MayHaveCommitted || (report.WroteAlone && report.Lost.Length > 0),
+            MayHaveCommitted =
+                demoted.MayHaveCommitted || report.MayHoldLastCopy || (report.WroteAlone && report.Lost.Length > 0),
             AwaitsDecision = report.AwaitsDecision,
             ApprovalUid = report.AwaitsDecision ? "" : demoted.ApprovalUid,
         };

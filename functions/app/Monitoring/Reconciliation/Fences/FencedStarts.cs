@@ -31,11 +31,8 @@ public sealed class FencedStarts(
         {
             if (
                 topology.Members.GetValueOrDefault(key)
-                    is {
-                        RefusesConnections: true,
-                        InMaintenance: false,
-                        Downtime: null or { Reason: Downtime.LostInRecovery }
-                    } member
+                    is { InMaintenance: false, Downtime: null or { Reason: Downtime.LostInRecovery } } member
+                && MayStart(member, topology.Members.GetValueOrDefault(state.Term.Key), topology)
                 && !ObserveOnly.Applies(options, topology)
                 && !(await globalSwitch.ReadAsync(cancellationToken)).AreRecoveriesDisabled
                 && starts.May($"start:{key}")
@@ -67,6 +64,15 @@ public sealed class FencedStarts(
             ? state.Demoted.Select(demoted => (demoted.Key, demoted.RecoveryUid))
             : [];
     }
+
+    // An openGauss standby connects to any primary that runs, so it is started only while the primary is kept down too.
+    private static bool MayStart(ClusterMember member, ClusterMember? primary, ClusterTopology topology) =>
+        member.Key.Engine == DatabaseEngine.OpenGauss
+            ? member.IsDemoted
+                && member.IsKeptDown()
+                && primary?.IsKeptDown() == true
+                && IsFencedAsStale(topology, primary)
+            : member.RefusesConnections;
 
     private static bool IsFencedAsStale(ClusterTopology topology, ClusterMember primary) =>
         primary.Snapshot.IsReadOnly && OlderState.HasLostTransactions(topology, primary);
