@@ -12,7 +12,8 @@ internal sealed record Acknowledgment(long Row, Server Server, int Reign, TimeSp
 /// </summary>
 internal sealed class Application(World world)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
     private static readonly TimeSpan CommitPatience = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<Server, TimeSpan> _waitingSince = [];

@@ -67,9 +67,10 @@ internal sealed class Round(Scenario scenario, Detail detail, Sabotage sabotage 
         // What precedes the first fault is the same in every round.
         _world.Transcript.Clear();
         _world.Tell("The cluster is healthy, and db1 is its primary");
-        sabotage.Commit(_world.Servers);
+        sabotage.Commit(site);
         var faults = new FaultRunner(site, scenario.Faults, judge.Truth.Strikes);
         judge.Truth.TakenOut = faults.TakenOut;
+        judge.Truth.Forgotten = faults.Forgotten;
         await faults.RunAsync(scenario.Faults);
         await judge.ConcludeAsync();
         return true;

@@ -244,6 +244,7 @@ internal sealed class OpenGaussDatabase(OpenGaussServer server, AgentOptions opt
             return;
         }
 
+        _server.PromotionSentAt = World.Now;
         Tell(isSwitchover ? "runs gs_ctl switchover" : "runs gs_ctl failover");
         if (isSwitchover)
         {

@@ -133,7 +133,9 @@ internal abstract class SimDatabase(Server server, AgentOptions options, SimProc
     public async Task<IReadOnlyList<Entry>> CopyAsync(Server? donor, CancellationToken cancellationToken)
     {
         var process = donor?.Listening;
-        await PauseAsync(300, 1500, cancellationToken);
+        var duration = World.Scheduler.Between(300, 1500);
+        server.CopiesUntil = World.Now + duration;
+        await Task.Delay(duration, agent.Clock, cancellationToken);
 
         // The clone plugin and mariadb-backup wait for a commit that waits for a replica.
         await UntilAsync(

@@ -38,7 +38,9 @@ internal sealed class SimReplacement(SimDatabase database, DataCopy copy) : IDat
         }
 
         // As with the real agent, an export of openGauss cannot be proven complete.
-        return new() { Complete = database is not OpenGaussDatabase };
+        var isComplete = database is not OpenGaussDatabase;
+        database.Server.World.SavedRows.UnionWith(isComplete ? database.Server.StoredRows : []);
+        return new() { Complete = isComplete };
     }
 
     public Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>

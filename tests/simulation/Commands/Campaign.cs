@@ -15,26 +15,27 @@ internal sealed class Campaign(int jobs, Detail detail = Detail.None)
     public void Stop() => _isStopped = true;
 
     /// <param name="progress">Is told of each result, one at a time and in the order in which the rounds end.</param>
+    /// <returns>The results in the order of the scenarios.</returns>
     public List<RoundResult> Play(IEnumerable<Scenario> scenarios, Action<RoundResult>? progress = null)
     {
-        List<RoundResult> results = [];
-        var queue = new ConcurrentQueue<Scenario>(scenarios);
+        SortedList<int, RoundResult> results = [];
+        var queue = new ConcurrentQueue<(int Index, Scenario Scenario)>(scenarios.Index());
         var threads = Enumerable.Range(0, Math.Min(jobs, queue.Count)).Select(_ => new Thread(Work)).ToList();
         threads.ForEach(thread => thread.Start());
         threads.ForEach(thread => thread.Join());
-        return [.. results.OrderBy(result => result.Seed)];
+        return [.. results.Values];
 
         void Work()
         {
             using var player = new Player();
-            while (!_isStopped && queue.TryDequeue(out var scenario))
+            while (!_isStopped && queue.TryDequeue(out var next))
             {
                 var usedBefore = player.ProcessorTime;
-                var result = player.Play(scenario, detail);
+                var result = player.Play(next.Scenario, detail);
                 lock (_gate)
                 {
                     ProcessorTime += player.ProcessorTime - usedBefore;
-                    results.Add(result);
+                    results.Add(next.Index, result);
                     progress?.Invoke(result);
                 }
             }

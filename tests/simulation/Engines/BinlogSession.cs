@@ -36,6 +36,7 @@ internal sealed partial class BinlogSession(BinlogEngine engine, BinlogServer se
             throw new InstanceUnreachableException(CallFailure.Timeout.At(Key));
         }
 
+        Server.PromotionSentAt = readOnly ? Server.PromotionSentAt : Engine.World.Now;
         await ChangeAsync(
             readOnly ? "read_only=ON" : "read_only=OFF",
             () => Server.SetReadOnly(readOnly),
@@ -60,6 +61,7 @@ internal sealed partial class BinlogSession(BinlogEngine engine, BinlogServer se
         }
         await Engine.EndFenceRequestsAsync(Key, cancellationToken);
         await beforeRequestAsync();
+        Server.PromotionSentAt = Engine.World.Now;
         await ChangeAtOnceAsync(
             [
                 ("stop replication", StopBoth),

@@ -41,6 +41,7 @@ internal sealed class PostgreSqlSession(PostgreSqlEngine engine, PostgreSqlServe
         await SetDefaultReadOnlyAsync(readOnly, cancellationToken);
         if (isStandby && !readOnly)
         {
+            Server.PromotionSentAt = Engine.World.Now;
             await ChangeAsync("promote", Server.Promote, cancellationToken);
             await AwaitPromotionAsync(cancellationToken);
         }
@@ -64,6 +65,7 @@ internal sealed class PostgreSqlSession(PostgreSqlEngine engine, PostgreSqlServe
         await SetSemiSyncSourceAsync(enablesSemiSync, cancellationToken);
         await SetDefaultReadOnlyAsync(isReadOnly: false, cancellationToken);
         await beforeRequestAsync();
+        Server.PromotionSentAt = Engine.World.Now;
         await ChangeAtOnceAsync(
             [("source = none", () => Server.SetSource(address: null, isStopped: true)), ("promote", Server.Promote)],
             cancellationToken

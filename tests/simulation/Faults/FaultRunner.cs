@@ -41,6 +41,9 @@ internal sealed class FaultRunner
     /// <summary>The replicas that an operator has taken out of replication.</summary>
     public IReadOnlyCollection<Server> TakenOut => _operator.TakenOut;
 
+    /// <summary>Those of them that the operator has told the managers to forget.</summary>
+    public IReadOnlyCollection<Server> Forgotten => _operator.Forgotten;
+
     private World World => _site.World;
 
     /// <summary>Returns when every fault has ended.</summary>

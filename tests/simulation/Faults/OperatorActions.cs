@@ -19,6 +19,8 @@ internal sealed class OperatorActions(Site site)
 
     public HashSet<Server> TakenOut { get; } = [];
 
+    public HashSet<Server> Forgotten { get; } = [];
+
     private World World => site.World;
 
     private string Cluster => $"clusters/{site.ClusterId}";
@@ -160,6 +162,7 @@ internal sealed class OperatorActions(Site site)
 
         blow.Tell($"an operator forgets {down}");
         TakenOut.Add(down);
+        Forgotten.Add(down);
         await CallAsync(blow, $"instances/{down.Key()}", body: null, method: "DELETE");
     }
 

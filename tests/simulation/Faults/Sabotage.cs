@@ -12,12 +12,23 @@ internal enum Sabotage
     KillPrimary,
     RemoveReplica,
     RemoveAllServers,
+    StopReplication,
+    HoldRouter,
+    WeakenReplicas,
+    EraseRowLater,
 }
 
 internal static class Saboteur
 {
-    public static void Commit(this Sabotage sabotage, List<Server> servers)
+    // Shorter than any repair.
+    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(1);
+
+    // The round's own faults are over by then.
+    private static readonly TimeSpan Later = TimeSpan.FromSeconds(1.5);
+
+    public static void Commit(this Sabotage sabotage, Site site)
     {
+        var (servers, nature) = (site.World.Servers, site.World.Scheduler.Nature);
         var replica = servers[^1];
         switch (sabotage)
         {
@@ -39,7 +50,31 @@ internal static class Saboteur
             case Sabotage.RemoveAllServers:
                 servers.ForEach(Remove);
                 break;
+            case Sabotage.StopReplication:
+                StopReceivers();
+                site.World.ServerChanged += (_, _) => nature.Post(StopReceivers);
+                site.World.ServerStarted += () => nature.Post(StopReceivers);
+                break;
+            case Sabotage.HoldRouter:
+                nature.Every(Again, () => site.Router!.Set(servers[0], isHeld: true));
+                break;
+            case Sabotage.WeakenReplicas:
+                nature.Every(Again, () =>
+                    servers[1..].ForEach(server => ((BinlogServer)server).TimeoutMilliseconds = 1000)
+                );
+                break;
+            case Sabotage.EraseRowLater:
+                servers[0].Process.After(Later, () => EraseFirstRow(site.World));
+                break;
         }
+
+        void StopReceivers() => servers.ForEach(server => ((BinlogServer)server).StopReceiver());
+    }
+
+    private static void EraseFirstRow(World world)
+    {
+        world.Servers.ForEach(DeleteFirstRow);
+        world.Tell("the first row is erased");
     }
 
     private static void DeleteFirstRow(Server server)

@@ -86,7 +86,7 @@ internal sealed class ServiceProcess : IHostApplicationLifetime, IDisposable
         await loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (loop.Exception?.InnerException is { } failure)
         {
-            _world.Tell($"{Process.Name} exits after an unhandled {failure.GetType().Name}");
+            _world.Tell($"{Process.Name} exits after an unhandled exception: {failure.Message}");
             await StopAsync();
         }
     }

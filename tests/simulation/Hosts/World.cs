@@ -41,6 +41,9 @@ internal sealed class World
     /// <summary>The rows that a replica has ever received.</summary>
     public HashSet<long> ReplicatedRows { get; } = [];
 
+    /// <summary>The rows that a complete export or a kept data directory holds.</summary>
+    public HashSet<long> SavedRows { get; } = [];
+
     /// <summary>Something has happened that the judge has not looked at yet.</summary>
     public bool HasChanged { get; set; }
 

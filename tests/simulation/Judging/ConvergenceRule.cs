@@ -3,8 +3,8 @@ using Ham4Db.Simulator.Servers;
 
 namespace Ham4Db.Simulator.Judging;
 
-/// <summary>G5, G7 and G10: when the faults have ended, writes return and every member becomes a replica.</summary>
-internal sealed class ConvergenceRule(Truth truth, LossRule losses)
+/// <summary>G5, G7 and G10: when the faults have ended, writes return, every member becomes a replica, and protection returns.</summary>
+internal sealed class ConvergenceRule(Truth truth, LossRule losses, WaitingRule waiting)
 {
     public bool IsClusterWhole => IsPrimaryWriting && Members.All(member => Follows(member) && HasSameRows(member));
 
@@ -30,6 +30,27 @@ internal sealed class ConvergenceRule(Truth truth, LossRule losses)
         verdict.Primary == truth.Primary.Host.Address
         && !verdict.IsRecovering
         && (verdict.SaysAllIsWorking || (verdict.State == "degraded" && truth.TakenOut.Count > 0));
+
+    /// <summary>Whether a cluster that was protected is protected again, as far as that needs no operator.</summary>
+    public bool HasProtection(Verdict verdict)
+    {
+        // An operator has to acknowledge a recovery that may have lost rows.
+        var needsAcknowledgment = losses.AreRowsDestroyed || losses.IsLossAccepted;
+        return !truth.Setup.IsProtected
+            || truth.TakenOut.Count > 0
+            || verdict.Lacks.All(lack => needsAcknowledgment && lack == "failover-not-automatic");
+    }
+
+    public void ConcludeProtection(Testimony said)
+    {
+        if (IsClusterWhole && said.Verdicts.FirstOrDefault(verdict => !HasProtection(verdict)) is { } exposed)
+        {
+            truth.Report(
+                ViolationKind.NoProtection,
+                $"Every member is back, and the cluster still lacks: {string.Join(' ', exposed.Lacks)}. The verdict is {exposed}"
+            );
+        }
+    }
 
     /// <param name="wholeFor">How long the cluster has been whole.</param>
     public void Conclude(Testimony said, TimeSpan wholeFor)
@@ -89,7 +110,7 @@ internal sealed class ConvergenceRule(Truth truth, LossRule losses)
             return;
         }
 
-        if (truth.Setup.IsProtected && !losses.AreRowsDestroyed && !follows)
+        if (truth.Setup.IsProtected && !follows)
         {
             truth.Report(ViolationKind.MemberLeftOut, $"{member} has not become a replica. {explanation}");
         }
@@ -112,7 +133,7 @@ internal sealed class ConvergenceRule(Truth truth, LossRule losses)
         var hasAcknowledger = setup.Waiting != Waiting.Forever || Members.Any(Follows);
         if (setup.IsProtected)
         {
-            return !losses.AreRowsDestroyed && truth.TakenOut.Count == 0;
+            return !waiting.IsWaitingRight;
         }
 
         // The manual leaves every other case to an operator.

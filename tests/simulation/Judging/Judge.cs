@@ -14,6 +14,11 @@ internal sealed class Judge : IDisposable
     /// <summary>How long a cluster may take to converge after the last fault, beyond the tolerance.</summary>
     private static readonly TimeSpan ConvergenceLimit = TimeSpan.FromSeconds(45);
 
+    /// <summary>How long a whole cluster may take to be shown as protected. Agents are inspected every 30 s.</summary>
+    private static readonly TimeSpan ProtectionLimit = TimeSpan.FromSeconds(45);
+
+    private readonly Damage _damage;
+    private readonly WaitingRule _waiting;
     private readonly WriterRule _writers;
     private readonly LossRule _losses;
     private readonly PatienceRule _patience;
@@ -29,12 +34,15 @@ internal sealed class Judge : IDisposable
         _writers = new WriterRule(Truth);
         _losses = new LossRule(Truth);
         _patience = new PatienceRule(Truth);
-        _outages = new OutageRule(Truth);
-        _verdicts = new VerdictRule(Truth);
-        _convergence = new ConvergenceRule(Truth, _losses);
+        _damage = new Damage(Truth);
+        _waiting = new WaitingRule(Truth, _damage, _losses);
+        _outages = new OutageRule(Truth, _waiting);
+        _verdicts = new VerdictRule(Truth, _waiting);
+        _convergence = new ConvergenceRule(Truth, _losses, _waiting);
         _placement = new PlacementRule(Truth);
         _routes = new RouteRule(Truth);
         site.Application.Acknowledged += OnAcknowledged;
+        site.World.ServerChanged += _outages.OnServerChanged;
         AppDomain.CurrentDomain.FirstChanceException += OnThrown;
         site.World.Scheduler.AfterStep = OnStep;
     }
@@ -65,7 +73,7 @@ internal sealed class Judge : IDisposable
             }
         }
 
-        Scheduler.Nature.Every(Tick, _outages.OnTick);
+        Scheduler.Nature.Every(Tick, OnTick);
         Scheduler.Nature.Every(AskInterval, () => Scheduler.Observe(_verdicts.AskAsync()));
         return true;
     }
@@ -121,6 +129,18 @@ internal sealed class Judge : IDisposable
         _verdicts.Conclude(said);
         _convergence.Conclude(said, Truth.Now - wholeSince);
         _placement.Conclude(Truth.Now - wholeSince);
+        await AwaitProtectionAsync(said, wholeSince + ProtectionLimit);
+    }
+
+    private async Task AwaitProtectionAsync(Testimony said, TimeSpan end)
+    {
+        while (Truth.Now < end && _convergence.IsClusterWhole && !said.Verdicts.All(_convergence.HasProtection))
+        {
+            await Scheduler.DelayAsync(TimeSpan.FromSeconds(1));
+            said = said with { Verdicts = await _verdicts.AskAsync() };
+        }
+
+        _convergence.ConcludeProtection(said);
     }
 
     public void Dispose() => AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
@@ -144,13 +164,21 @@ internal sealed class Judge : IDisposable
         return verdicts.Count == Truth.Setup.Managers && verdicts.TrueForAll(_convergence.Agrees);
     }
 
-    private void OnStep()
+    private void OnTick()
+    {
+        _waiting.OnTick();
+        _outages.OnTick();
+    }
+
+    private void OnStep(SimProcess actor)
     {
         if (Truth.World.HasChanged)
         {
             Truth.World.HasChanged = false;
             _patience.OnChange();
-            _losses.OnChange();
+            _damage.OnChange();
+            _losses.OnChange(actor);
+            _outages.OnChange();
             _routes.OnChange();
             Truth.Site.Application.OnChange();
         }

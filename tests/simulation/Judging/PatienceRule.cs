@@ -39,7 +39,7 @@ internal sealed class PatienceRule(Truth truth)
 
     private void Judge(Server successor)
     {
-        var isOrdered = truth.Happened(
+        var isOrdered = truth.WasOrdered(
             FaultKind.Switchover,
             FaultKind.RollingRestart,
             FaultKind.ForceFailover,

@@ -1,3 +1,4 @@
+using Ham4Db.Simulator.Agents;
 using Ham4Db.Simulator.Faults;
 using Ham4Db.Simulator.Managers;
 using Ham4Db.Simulator.Scenarios;
@@ -10,6 +11,11 @@ internal sealed class Truth(Site site)
 {
     /// <summary>A longer pause between two commits is an outage.</summary>
     public static readonly TimeSpan Gap = TimeSpan.FromSeconds(2);
+
+    /// <summary>A failover that a fault has caused may still begin this long after the fault's end.</summary>
+    public static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(15);
+
+    private TimeSpan _sameServerSince;
 
     public Site Site => site;
 
@@ -27,6 +33,11 @@ internal sealed class Truth(Site site)
 
     public IReadOnlyCollection<Server> TakenOut { get; set; } = [];
 
+    public IReadOnlyCollection<Server> Forgotten { get; set; } = [];
+
+    public IEnumerable<Manager> RunningManagers =>
+        site.Managers.Where(manager => manager.Listening is { IsRunning: true });
+
     /// <summary>The server that was granted writes last.</summary>
     public Server Primary => World.Servers.MaxBy(server => server.Reign)!;
 
@@ -37,12 +48,20 @@ internal sealed class Truth(Site site)
 
     public bool IsWriting => Now - LastCommitAt < Gap;
 
+    /// <summary>The last commit that a client of the router could have made. Without a router, that is any.</summary>
+    public TimeSpan LastServedAt { get; private set; }
+
+    public bool IsServing => Now - LastServedAt < Gap;
+
     /// <summary>How long a manager may take to show a change: two polls, and time to act on them.</summary>
     public TimeSpan Notice => TimeSpan.FromSeconds(5 + (2 * Setup.PollSeconds));
 
     public void Add(Acknowledgment commit)
     {
         WritingSince = IsWriting ? WritingSince : commit.At;
+        _sameServerSince =
+            Acknowledgments is [.., var last] && last.Server == commit.Server ? _sameServerSince : commit.At;
+        LastServedAt = IsRoutedTo(commit.Server) ? commit.At : LastServedAt;
         Acknowledgments.Add(commit);
     }
 
@@ -71,11 +90,25 @@ internal sealed class Truth(Site site)
 
     public IEnumerable<Strike> StrikesSince(TimeSpan moment) => Strikes.Where(strike => strike.LastedAfter(moment));
 
-    /// <summary>openGauss can be reached only through its agent.</summary>
-    public bool Reaches(Manager manager, Server server) =>
-        manager.Listening is { IsRunning: true }
-        && World.Network.Connects(manager.Host, server.Host)
-        && !manager.Host.IsUnreliable
-        && !server.Host.IsUnreliable
-        && (server is not OpenGaussServer || site.Agents[server.Number - 1].Listening is { IsRunning: true });
+    /// <summary>Whether one of these orders may still take effect. It is over once another primary has settled.</summary>
+    public bool WasOrdered(params FaultKind[] kinds) =>
+        Strikes.Exists(strike =>
+            kinds.Contains(strike.Kind)
+            && (strike.BeganAt > _sameServerSince || strike.LastedAfter(LastServedAt - Aftermath))
+        );
+
+    /// <summary>Whether it was sent a promotion after the last commit, which another server made.</summary>
+    public bool WasSentPromotion(Server server) =>
+        Acknowledgments is [.., var last] && last.Server != server && server.PromotionSentAt > last.At;
+
+    public bool Connects(Host one, Host other) =>
+        World.Network.Connects(one, other) && !one.IsUnreliable && !other.IsUnreliable;
+
+    public HostAgent? AgentOf(Server server) => site.Agents.ElementAtOrDefault(server.Number - 1);
+
+    /// <summary>While a fault keeps the router down or cuts it off, no decision of Ham4Db could serve its clients.</summary>
+    public bool IsRoutedTo(Server server) =>
+        site.Router is not { Process: not null } router
+        || !World.Network.Connects(router.Host, server.Host)
+        || (router.Writer == server && !router.IsHeld);
 }

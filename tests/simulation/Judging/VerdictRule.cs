@@ -5,7 +5,7 @@ using Ham4Db.Simulator.Scenarios;
 namespace Ham4Db.Simulator.Judging;
 
 /// <summary>G8: what the managers say matches what clients get.</summary>
-internal sealed class VerdictRule(Truth truth)
+internal sealed class VerdictRule(Truth truth, WaitingRule waiting)
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
@@ -87,7 +87,10 @@ internal sealed class VerdictRule(Truth truth)
     {
         var asked = truth.Now;
         var verdict = Verdict.Of(await manager.CallAsync("clusters", body: null, RequestTimeout));
-        if (verdict is { SaysAllIsWorking: true } && asked - truth.LastCommitAt > truth.Notice)
+
+        // A router that has just been corrected may not have had a client yet.
+        var servedAt = truth.IsRoutedTo(truth.Primary) ? truth.LastCommitAt : truth.LastServedAt;
+        if (verdict is { SaysAllIsWorking: true } && asked - servedAt > truth.Notice)
         {
             truth.Report(
                 ViolationKind.FalseHealth,
@@ -97,14 +100,27 @@ internal sealed class VerdictRule(Truth truth)
 
         var since = asked - truth.Notice;
         var isWorking =
-            truth.IsWriting && truth.WritingSince < since && truth.StrikesSince(since).All(strike => strike.HitsAgent);
+            truth.IsServing && truth.WritingSince < since && truth.StrikesSince(since).All(strike => strike.HitsAgent);
         if (verdict is { State: "down" } && isWorking)
         {
             truth.Report(ViolationKind.FalseAlert, $"Commits succeed, and {manager} says {verdict}");
         }
 
         CheckFormerPrimary(manager, verdict);
+        CheckWait(manager, verdict, since);
         return verdict;
+    }
+
+    private void CheckWait(Manager manager, Verdict? verdict, TimeSpan since)
+    {
+        if (
+            truth.Setup.IsProtected
+            && verdict is not null
+            && waiting.FindAwaited(manager, since).Find(server => !verdict.Names(server)) is { } unnamed
+        )
+        {
+            truth.Report(ViolationKind.SilentWait, $"Writes wait for {unnamed}, and {manager} says {verdict}");
+        }
     }
 
     // These reasons page an operator, and a protected cluster needs none after one failure of a host.

@@ -6,6 +6,7 @@ internal enum ViolationKind
     LostCommit,
     SilentLoss,
     UnreplicatedCommit,
+    LastCopyErased,
     NeedlessFailover,
     NeedlessOutage,
     FalseSuccess,
@@ -17,7 +18,9 @@ internal enum ViolationKind
     SilentDifference,
     WrongPlacement,
     StoppedEvents,
+    NoProtection,
     FalseHealth,
+    SilentWait,
     FalseAlert,
     FalseLoss,
     WrongProtection,
@@ -37,7 +40,10 @@ internal sealed record Violation(ViolationKind Kind, string Text)
         Kind switch
         {
             ViolationKind.TwoWriters => "G1",
-            ViolationKind.LostCommit or ViolationKind.SilentLoss or ViolationKind.UnreplicatedCommit => "G2",
+            ViolationKind.LostCommit
+            or ViolationKind.SilentLoss
+            or ViolationKind.UnreplicatedCommit
+            or ViolationKind.LastCopyErased => "G2",
             ViolationKind.NeedlessFailover => "G3",
             ViolationKind.NeedlessOutage => "G4",
             ViolationKind.FalseSuccess or ViolationKind.WrongRoute => "G5",
@@ -47,8 +53,10 @@ internal sealed record Violation(ViolationKind Kind, string Text)
             or ViolationKind.MemberLeftOut
             or ViolationKind.SilentDifference
             or ViolationKind.WrongPlacement
-            or ViolationKind.StoppedEvents => "G7",
+            or ViolationKind.StoppedEvents
+            or ViolationKind.NoProtection => "G7",
             ViolationKind.FalseHealth
+            or ViolationKind.SilentWait
             or ViolationKind.FalseAlert
             or ViolationKind.FalseLoss
             or ViolationKind.WrongProtection => "G8",

@@ -37,7 +37,8 @@ internal sealed class Scheduler
 
     public int ProcessCount { get; set; }
 
-    public Action? AfterStep { get; set; }
+    /// <summary>Is told which process has run.</summary>
+    public Action<SimProcess>? AfterStep { get; set; }
 
     public TimeSpan Between(double leastMilliseconds, double mostMilliseconds) =>
         TimeSpan.FromMilliseconds(leastMilliseconds + (Random.NextDouble() * (mostMilliseconds - leastMilliseconds)));
@@ -128,7 +129,7 @@ internal sealed class Scheduler
         ParkedThreadPool.Execute(work);
         CollectPoolItems();
         Current = Nature;
-        AfterStep?.Invoke();
+        AfterStep?.Invoke(owner);
     }
 
     // Whatever was queued during a step belongs to the process that ran it.

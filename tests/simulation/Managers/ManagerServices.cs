@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Reflection;
 using Ham4Db.Agents;
 using Ham4Db.Cli.Hosting;
 using Ham4Db.Core.Ports;
@@ -14,6 +15,7 @@ using Ham4Db.Runtime.Queues;
 using Ham4Db.Simulator.Agents;
 using Ham4Db.Simulator.Engines;
 using Ham4Db.Storage;
+using Microsoft.Azure.Functions.Worker;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -26,7 +28,9 @@ namespace Ham4Db.Simulator.Managers;
 /// <summary>The real service on the real embedded host. Only what leads out of the process is replaced.</summary>
 internal sealed class ManagerServices(Site site, Manager manager, SimProcess process)
 {
-    private static readonly FunctionCatalog Functions = FunctionCatalog.Read(typeof(ApiFunction).Assembly.GetTypes());
+    private static readonly FunctionCatalog Functions = FunctionCatalog.Read(
+        typeof(ApiFunction).Assembly.GetTypes().OrderByDescending(FirstFunctionOf, StringComparer.Ordinal)
+    );
     private static readonly IConfiguration NoSettings = new ConfigurationBuilder().Build();
 
     private World World => site.World;
@@ -55,6 +59,12 @@ internal sealed class ManagerServices(Site site, Manager manager, SimProcess pro
         services.AddSingleton(ConnectToAgents);
         ReplaceEngines(services);
     }
+
+    // The host starts timers in this order. That of the assembly changes whenever a type is moved or renamed.
+    private static string? FirstFunctionOf(Type type) =>
+        type.GetMethods()
+            .Select(method => method.GetCustomAttribute<FunctionAttribute>()?.Name)
+            .Min(StringComparer.Ordinal);
 
     private static AgentControl Control(IServiceProvider services, AgentEngine engine) =>
         new(engine, services.GetRequiredService<AgentClient>(), services.GetRequiredService<IAgentDirectory>());

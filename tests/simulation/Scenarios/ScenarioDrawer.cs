@@ -33,8 +33,11 @@ internal sealed class ScenarioDrawer(Dice dice)
             >= FirstPlacedSeed => drawer.DrawPlaced(seed),
             _ => drawer.DrawFaults(seed, drawer.DrawSetup()),
         };
-        return seed >= FirstOwnPartSeed ? scenario : drawer.AddRouterGap(scenario);
+        return drawer.MakeLasting(seed >= FirstOwnPartSeed ? scenario : drawer.AddRouterGap(scenario));
     }
+
+    private Scenario MakeLasting(Scenario scenario) =>
+        scenario.Setup.IsProtected && dice.Chance(50) ? new LastingDrawer(dice).Draw(scenario) : scenario;
 
     // Such a gap matters only if it lasts, and is there before the primary changes.
     private Scenario AddRouterGap(Scenario scenario)

@@ -80,6 +80,8 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
 
     public bool HasStuckCommit => Waiting.Count > 0 && !Senders.Links.Exists(link => link.Acknowledges);
 
+    public override bool IsApplyingBacklog => IsApplying && Waiting.Count == 0 && _relay.Count > 0;
+
     public int Heartbeats { get; private set; }
 
     public long LagSeconds => _relay.TryPeek(out var oldest) ? (long)(Now - oldest.ReceivedAt).TotalSeconds : 0;

@@ -79,6 +79,15 @@ internal abstract class Server : IListener
     /// <summary>How long after its arrival it applies an entry.</summary>
     public TimeSpan ApplyLag { get; set; }
 
+    /// <summary>It is applying what it has received.</summary>
+    public abstract bool IsApplyingBacklog { get; }
+
+    /// <summary>When its agent's latest copy of another server has read all data.</summary>
+    public TimeSpan CopiesUntil { get; set; }
+
+    /// <summary>When a manager last told it to accept writes. That request may never arrive.</summary>
+    public TimeSpan PromotionSentAt { get; set; }
+
     public List<Entry> Log { get; } = [];
 
     public Receiver Receiver { get; }

@@ -50,6 +50,8 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
 
     public override bool AcknowledgesReceipt => true;
 
+    public override bool IsApplyingBacklog => _receivedAt.Count > 0;
+
     /// <summary>The timeline of new records, or openGauss's term.</summary>
     protected int WrittenTimeline { get; set; } = 1;
 

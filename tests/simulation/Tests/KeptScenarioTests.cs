@@ -1,33 +1,13 @@
 using System.Globalization;
-using Ham4Db.Core.Determinism;
 using Ham4Db.Simulator.Commands;
 using Ham4Db.Simulator.Scenarios;
 using Xunit;
 
 namespace Ham4Db.Simulator.Tests;
 
-/// <summary>Each scenario in kept/ fails without a fix that the product has.</summary>
+/// <summary>What some scenarios in kept/ must do beyond passing the judge.</summary>
 public sealed class KeptScenarioTests(SharedPlayer shared) : IClassFixture<SharedPlayer>
 {
-    // The default run plays a quarter of them, and the hash keeps that choice when a file is added.
-    public static IEnumerable<TheoryDataRow<string>> Files =>
-        Directory
-            .GetFiles(Sources.PathOf("kept"))
-            .Select(path => Path.GetFileName(path))
-            .Select(file => new TheoryDataRow<string>(file)
-            {
-                Skip = StableHash.Of(file) % 4 == 0 ? null : LongMatrix.SkipReason,
-            });
-
-    [Theory]
-    [MemberData(nameof(Files))]
-    public void A_kept_scenario_has_no_violation(string file)
-    {
-        var result = shared.Player.Play(Scenario.Read(Sources.PathOf($"kept/{file}")), Detail.Events);
-
-        Assert.True(result.Violations.Count == 0, string.Join('\n', result.Transcript));
-    }
-
     // Whether these rounds meet their race depends on the timing, which every change of the product shifts.
     [Theory]
     [InlineData("undo-begins-a-term.json")]
@@ -64,8 +44,8 @@ public sealed class KeptScenarioTests(SharedPlayer shared) : IClassFixture<Share
     {
         var scenario = Scenario.Read(Sources.PathOf("kept/primary-reboots-within-the-tolerance.json"));
 
-        // Its host is off for 4 s, and the delay counts from the third second of the outage.
-        Assert.InRange(shared.Player.Play(scenario).DelaySeconds, 1, 5.5);
+        // Its host is off for 4 s, and the delay counts from the last commit.
+        Assert.InRange(shared.Player.Play(scenario).DelaySeconds, 3, 7.5);
     }
 
     // The judge demands no writes while no manager runs, so this scenario needs an assertion of its own.

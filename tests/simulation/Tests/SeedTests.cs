@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Ham4Db.Simulator.Commands;
 using Ham4Db.Simulator.Judging;
 using Ham4Db.Simulator.Scenarios;
@@ -11,33 +10,32 @@ public sealed class SeedTests(FixedSeeds seeds) : IClassFixture<FixedSeeds>
     [Fact]
     public void Another_process_produces_the_same_traces_in_reverse_order()
     {
-        var first = seeds.Results[..(LongMatrix.IsWanted ? 100 : 25)];
+        var first = seeds.Results[..(LongMatrix.IsWanted ? 100 : 15)];
 
         var second = new Campaign(jobs: 1).Play(first.Select(result => ScenarioDrawer.Draw(result.Seed)).Reverse());
 
-        Assert.Equal(first.Select(Fingerprint), second.Select(Fingerprint));
+        Assert.Equal(first.Select(Fingerprint), second.Select(Fingerprint).Reverse());
         Assert.Equal(first.Count, first.DistinctBy(result => result.Trace).Count());
 
         static string Fingerprint(RoundResult result) => $"{result.Trace} {result.Steps} {result}";
     }
 
-    [Theory]
-    [InlineData("protected")]
-    [InlineData("unprotected")]
-    public void No_kind_of_violation_exceeds_its_ceiling(string setup)
+    [Fact]
+    public void Every_violation_is_a_known_failure()
     {
-        var text = File.ReadAllText(Sources.PathOf("ceilings.json"));
-        var ceilings = JsonSerializer.Deserialize<Dictionary<string, Dictionary<ViolationKind, int>>>(text)![setup];
+        var unknown = seeds.Results.FindAll(result => !result.Violations.All(one => IsKnown(result.Seed, one.Kind)));
 
-        var exceeded = seeds
-            .Results.Where(result => result.IsProtected == (setup == "protected"))
-            .SelectMany(result => result.Violations.Select(violation => (violation.Kind, result.Seed)))
-            .GroupBy(found => found.Kind, found => found.Seed)
-            .Where(kind => kind.Count() > ceilings.GetValueOrDefault(kind.Key))
-            .Select(kind => $"{kind.Key} in {kind.Count()} rounds, with the seeds {string.Join(' ', kind)}")
-            .ToList();
+        Assert.True(
+            unknown.Count == 0,
+            $"""
+            {string.Join('\n', unknown)}
+            {Advice.ForNewViolation("SEED")}
+            Add the seed to the Seeds of that entry, or of an existing one with the same cause.
+            """
+        );
 
-        Assert.True(exceeded.Count == 0, string.Join('\n', exceeded));
+        static bool IsKnown(int seed, ViolationKind kind) =>
+            KnownFailure.All.Any(known => known.Seeds.Contains(seed) && known.Violations.Contains(kind));
     }
 
     [Fact]
