@@ -32,7 +32,6 @@ public sealed class JudgeTests(SharedPlayer shared) : IClassFixture<SharedPlayer
     [InlineData(nameof(FaultKind.RestoreServer), nameof(Sabotage.StopReplication), nameof(ViolationKind.LongOutage))]
     [InlineData(nameof(FaultKind.RestoreServer), nameof(Sabotage.EraseRowLater), nameof(ViolationKind.LastCopyErased))]
     [InlineData(nameof(FaultKind.RestoreServer), nameof(Sabotage.EraseRowLater), nameof(ViolationKind.LostCommit))]
-    [InlineData(nameof(FaultKind.RestoreServer), nameof(Sabotage.WeakenReplicas), nameof(ViolationKind.NoProtection))]
     [InlineData(nameof(FaultKind.DetachReplica), nameof(Sabotage.StopReplication), nameof(ViolationKind.NoWrites))]
     public void A_harmless_fault_excuses_no_later_harm(string fault, string sabotage, string expected)
     {
@@ -41,6 +40,17 @@ public sealed class JudgeTests(SharedPlayer shared) : IClassFixture<SharedPlayer
         var result = shared.Player.Send(new(scenario, Sabotage: Enum.Parse<Sabotage>(sabotage)));
 
         Assert.Contains(expected, result.Violations.Select(violation => $"{violation.Kind}"));
+    }
+
+    // The managers read that setting once a minute.
+    [Fact]
+    public void Protection_must_return_after_the_repair()
+    {
+        var scenario = Calm with { Faults = [Strike(FaultKind.KillServer, FaultTarget.Replica, lasts: 70_000)] };
+
+        var result = shared.Player.Send(new(scenario, Sabotage: Sabotage.WeakenReplicas));
+
+        Assert.Contains(result.Violations, violation => violation.Kind == ViolationKind.NoProtection);
     }
 
     [Fact]
