@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
-using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.PostgreSql.Tests.Support;
 using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Fleet;

@@ -12,7 +12,6 @@ using Ham4Db.Functions.Publishing;
 using Ham4Db.Functions.Records;
 using Ham4Db.Runtime.Hosting;
 using Ham4Db.Runtime.Queues;
-using Ham4Db.Simulator.Agents;
 using Ham4Db.Simulator.Engines;
 using Ham4Db.Storage;
 using Microsoft.Azure.Functions.Worker;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Ham4Db.Core.Analysis;
-using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Decisions;
