@@ -33,7 +33,7 @@ public sealed partial record Ham4DbOptions
     public int AgentAnswerSeconds { get; init; } = 2;
 
     /// <summary>
-    /// Rebuilds a diverged former openGauss primary automatically, discarding its unreplicated transactions.
+    /// Rebuilds a diverged former openGauss primary automatically, even without proof that its unreplicated transactions were never acknowledged.
     /// </summary>
     public bool OpenGaussRebuildOldPrimary { get; init; }
 
