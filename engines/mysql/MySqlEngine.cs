@@ -182,11 +182,18 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
     )
     {
         var started = Stopwatch.GetTimestamp();
+        ProbeFailure? full = null;
         while (true)
         {
             try
             {
                 return await open(timeout - Stopwatch.GetElapsedTime(started), cancellationToken);
+            }
+            catch (InstanceUnreachableException exception)
+                when (full is not null && exception.Failure.Kind == ProbeFailureKind.Timeout)
+            {
+                // The last attempt gets only the time that is left, so its timeout says nothing about the server.
+                throw new InstanceUnreachableException(full);
             }
             catch (InstanceUnreachableException exception)
                 when (exception.Failure.Kind == ProbeFailureKind.TooManyConnections)
@@ -200,6 +207,8 @@ public sealed class MySqlEngine(MySqlEngineOptions options, TimeProvider timePro
                 {
                     throw;
                 }
+
+                full = exception.Failure;
                 await Task.Delay(KeptPause, cancellationToken);
             }
         }

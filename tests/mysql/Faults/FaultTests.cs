@@ -104,6 +104,25 @@ public sealed class FaultTests
     }
 
     [Fact]
+    public async Task A_full_server_is_not_called_silent_because_the_last_attempt_ran_out_of_time()
+    {
+        var attempts = 0;
+        await using var server = new FakeServer(
+            (stream, token) =>
+                Interlocked.Increment(ref attempts) == 1
+                    ? FakeServer.FailAsync(stream, 0, 1040, "Too many connections")
+                    : FakeServer.SilenceAsync(token)
+        );
+        using var engine = NewEngine(_options);
+
+        var unreachable = await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
+            engine.OpenSessionAsync(server.Key, TimeSpan.FromSeconds(5), Token)
+        );
+
+        Assert.Equal(ProbeFailureKind.TooManyConnections, unreachable.Failure.Kind);
+    }
+
+    [Fact]
     public async Task A_refused_login_is_classified()
     {
         await using var server = new FakeServer(
