@@ -7,11 +7,10 @@ namespace Ham4Db.Simulator.Tests;
 public sealed class FixedSeeds
 {
     private const int SearchedForRareFaults = 10_000;
-
-    private static readonly int Count = LongMatrix.IsWanted ? 500 : 100;
-    private static readonly int PlacedCount = LongMatrix.IsWanted ? 40 : 12;
-    private static readonly int RecommendedCount = LongMatrix.IsWanted ? 20 : 6;
-    private static readonly int OwnPartCount = LongMatrix.IsWanted ? 20 : 6;
+    private const int Count = 500;
+    private const int PlacedCount = 40;
+    private const int RecommendedCount = 20;
+    private const int OwnPartCount = 20;
 
     internal List<RoundResult> Results { get; } = new Campaign(jobs: 1).Play(Draw());
 

@@ -10,7 +10,7 @@ public sealed class SeedTests(FixedSeeds seeds) : IClassFixture<FixedSeeds>
     [Fact]
     public void Another_process_produces_the_same_traces_in_reverse_order()
     {
-        var first = seeds.Results[..(LongMatrix.IsWanted ? 100 : 15)];
+        var first = seeds.Results[..(LongMatrix.IsWanted ? 100 : 25)];
 
         var second = new Campaign(jobs: 1).Play(first.Select(result => ScenarioDrawer.Draw(result.Seed)).Reverse());
 
