@@ -2,11 +2,9 @@ using Ham4Db.Topologies;
 
 namespace Ham4Db.Managers.Tests.Upgrade;
 
-/// <summary>The manager and the agent of the released commit, which are built from the Git history once.</summary>
-internal static class ReleasedPrograms
+/// <summary>The manager and the agent of a released commit, which are built from the Git history once.</summary>
+internal sealed class ReleasedPrograms(string commit)
 {
-    private const string Commit = "8da15655";
-
     private const string Build = """
         set -e
         [ ! -e "$2/built" ] || exit 0
@@ -17,16 +15,16 @@ internal static class ReleasedPrograms
         git -C "$root" archive "$3" | tar -x -C "$2"
         cd "$2"
         dotnet build functions/cli -c Release -v quiet --disable-build-servers -p:RunAnalyzers=false
-        dotnet build engines/agent -c Release -v quiet --disable-build-servers -p:RunAnalyzers=false
+        dotnet build engines/agent -c Release -v quiet --disable-build-servers -p:RunAnalyzers=false -p:CompileAhead=false
         touch built
         """;
 
-    private static readonly string Folder = Path.Combine(ServerBinaries.CacheFolder, $"ham4db-{Commit}");
+    private readonly string _folder = Path.Combine(ServerBinaries.CacheFolder, $"ham4db-{commit}");
 
-    public static string Manager => Path.Combine(Folder, "functions/cli/bin/Release/net10.0/ham4db.dll");
+    public string Manager => Path.Combine(_folder, "functions/cli/bin/Release/net10.0/ham4db.dll");
 
-    public static string Agent => Path.Combine(Folder, "engines/agent/bin/Release/net10.0/ham4db-agent.dll");
+    public string Agent => Path.Combine(_folder, "engines/agent/bin/Release/net10.0/ham4db-agent.dll");
 
-    public static Task BuildAsync(CancellationToken cancellationToken) =>
-        Shell.RunAsync("sh", ["-c", Build, "build", AppContext.BaseDirectory, Folder, Commit], cancellationToken);
+    public Task BuildAsync(CancellationToken cancellationToken) =>
+        Shell.RunAsync("sh", ["-c", Build, "build", AppContext.BaseDirectory, _folder, commit], cancellationToken);
 }

@@ -13,20 +13,18 @@ public sealed class RollingUpgradeTests : IAsyncDisposable
     private WatchedCluster? _cluster;
     private int _rows;
 
-    public static bool RunsAll => RoutingTests.RunsAll;
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     private IReadOnlyList<PostgreSqlNode> Nodes => _topology!.Nodes;
 
     private WatchedCluster Cluster => _cluster!;
 
-    [Theory(Skip = "Set HAM4DB_ALL_TESTS=1 to run it.", SkipUnless = nameof(RunsAll))]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Mixed_releases_fail_over_and_keep_their_history(bool isManagerFirst)
+    [Theory]
+    [LongData("8da15655", true), LongData("8da15655", false)]
+    [LongData("13bd719f", true), LongData("13bd719f", false)]
+    public async Task Mixed_releases_fail_over_and_keep_their_history(string commit, bool isManagerFirst)
     {
-        await StartReleasedAsync();
+        await StartAsync(new ReleasedPrograms(commit));
         var successor = $"{Nodes[1].Host}:{Nodes[1].Port}";
         await Cluster.Manager.RunAsync("switchover", successor, "--to", successor);
         await AssertWholeAsync(recoveries: 1);
@@ -53,9 +51,9 @@ public sealed class RollingUpgradeTests : IAsyncDisposable
         await (_topology?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
-    private async Task StartReleasedAsync()
+    private async Task StartAsync(ReleasedPrograms released)
     {
-        await ReleasedPrograms.BuildAsync(Token);
+        await released.BuildAsync(Token);
         _topology = await PostgreSqlTopology.StartAsync(
             new() { Layout = new([-1, 0, 0]), SynchronousStandbyNames = "ANY 1 (n1, n2, n3)" },
             cancellationToken: Token
@@ -76,12 +74,12 @@ public sealed class RollingUpgradeTests : IAsyncDisposable
                 ["RecoveryPeriodBlockSeconds"] = 1,
             }
         );
-        await Cluster.Manager.StartAsync(ReleasedPrograms.Manager);
+        await Cluster.Manager.StartAsync(released.Manager);
         foreach (var node in Nodes)
         {
             var settings = await NodeAgent.ConfigureAsync(_topology, node, Cluster.Manager.Address);
             _agents[node] = await CompanionProcess.StartAsync(
-                ["dotnet", ReleasedPrograms.Agent, "--config", settings],
+                ["dotnet", released.Agent, "--config", settings],
                 Path.Combine(node.Folder, "released-agent.log")
             );
         }
