@@ -22,13 +22,14 @@ with_servers=(storage scaleout managers mysql agent opengauss postgresql cli end
 alone=(faults)
 # Any other suite starts when a lane is free, in this order: those that mostly wait beside those that compute, the short ones last.
 # More lanes are slower: servers, managers and their watchers cost processor time for as long as they are up.
-three_at_a_time=(endtoend managers infra mysql storage agent postgresql scaleout runtime opengauss packages)
+three_at_a_time=(endtoend mysql managers infra storage agent postgresql scaleout runtime opengauss packages)
 two_at_a_time=(durability web cli)
 beside_production=(simulation app model format core) # They only compute, and it mostly waits.
 declare -A starts_after=(
-  [opengauss]='endtoend'      # many database servers at once: beside each other they would not answer in time
-  [web]='endtoend managers'   # the browser drops its requests when a network is made
-  [packages]='endtoend infra' # its mount namespaces would keep alive a disk that endtoend unmounts; its build reuses what infra has compiled
+  [managers]='packaging'              # it starts the packaged manager
+  [opengauss]='endtoend'              # many database servers at once: beside each other they would not answer in time
+  [web]='packaging endtoend managers' # the browser drops its requests when a network is made
+  [packages]='packaging endtoend'     # its mount namespaces would keep alive a disk that endtoend unmounts
 )
 declare -A job_of=()
 
@@ -110,7 +111,7 @@ clear_results() {
   local suite
   mkdir -p "$results"
   # The sources may have changed since the packages were built.
-  rm -rf "$results"/packages{,.new}
+  rm -rf "$results"/{packages,packages.new,program}
   for suite in "${suites[@]}"; do rm -f "$results/$suite".*; done
 }
 
@@ -126,10 +127,11 @@ run_quick() {
 run_in_lanes() {
   local suite
   ! chosen analyzers || run analyzers
-  for suite in "${alone[@]}"; do start "$suite" 1; done
-  wait
+  build_packages &
+  job_of[packaging]=$!
   for suite in "${three_at_a_time[@]}"; do start "$suite" 3; done
   for suite in "${two_at_a_time[@]}"; do start "$suite" 2; done
+  for suite in "${alone[@]}"; do start "$suite" 1; done
   wait
   start production 1 # seven hosts, whose mount namespaces would keep other suites' disks alive
   for suite in "${beside_production[@]}"; do start "$suite" 2; done

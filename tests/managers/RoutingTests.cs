@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Reflection;
 using Ham4Db.Topologies;
 using Ham4Db.Topologies.PostgreSql;
 using Ham4Db.Topologies.Routing;
@@ -430,11 +429,5 @@ public sealed class RoutingTests
     private static async Task<bool> IsPausedAsync(RoutedCluster cluster) =>
         (await cluster.Router.AskAsync("SHOW DATABASES", Cancellation)).Contains("paused|1", StringComparison.Ordinal);
 
-    internal static RoutedCluster Create(string recipe)
-    {
-        var service = typeof(RoutingTests)
-            .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-            .Single(attribute => attribute.Key == "Service");
-        return new RoutedCluster(["dotnet", service.Value!], recipe, Cancellation);
-    }
+    internal static RoutedCluster Create(string recipe) => new(["dotnet", ManagerProgram.Path], recipe, Cancellation);
 }

@@ -100,14 +100,15 @@ solution() {
   echo "$results/suites.slnf"
 }
 
-# Minutes of compiling, in the background and with the processor time that the lanes leave. The suite waits for the lock;
-# where this fails, the suite builds them itself and says why.
+# Minutes of compiling. Where this fails, the suite that needs the packages builds them itself and says why.
+# Suites that start hundreds of managers get the time back, because the packaged program is compiled ahead.
 build_packages() {
-  { chosen packages || chosen production; } && [ ! -d "$HAM4DB_PACKAGES" ] || return 0
-  local architecture=x64
-  [ "$(uname -m)" != aarch64 ] || architecture=arm64
+  chosen packages || chosen production || { [ $tier = all ] && [ -z "$only" ] && { chosen managers || chosen faults; }; } || return 0
+  local runtime=linux-x64
+  [ "$(uname -m)" != aarch64 ] || runtime=linux-arm64
   {
-    flock 8
-    { nice -n 19 packaging/build.sh "$HAM4DB_PACKAGES.new" "linux-$architecture" 8>&- && mv "$HAM4DB_PACKAGES.new" "$HAM4DB_PACKAGES"; } >"$results/packages-build.log" 2>&1 &
-  } 8>"$results/packages.lock"
+    [ -d "$HAM4DB_PACKAGES" ] || { packaging/build.sh "$HAM4DB_PACKAGES.new" $runtime && mv "$HAM4DB_PACKAGES.new" "$HAM4DB_PACKAGES"; } || return
+    mkdir "$results/program"
+    tar --extract --strip-components=4 --directory "$results/program" --wildcards --file "$HAM4DB_PACKAGES"/ham4db-[0-9]*-$runtime.tar.gz '*/lib/ham4db/bin'
+  } >"$results/packages-build.log" 2>&1
 }

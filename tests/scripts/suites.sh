@@ -7,13 +7,10 @@ run() {
     analyzers) count analyzers 1 0 0 ;; # The build has run them.
     format) run_format ;;
     model) run_model ;;
-    packages | production) flock "$results/packages.lock" true && run_suite "$1" ;;
     *) run_suite "$1" ;;
   esac >"$results/$1.out"
   record "$1" $passed $failed $skipped
   cat "$results/$1.out"
-  # After Ctrl-C nothing more is begun.
-  [ "$1" != infra ] || [ ! -d /proc/$$ ] || build_packages
 }
 
 # record SUITE PASSED FAILED SKIPPED: also marks a suite that has passed, for --resume
@@ -30,6 +27,7 @@ run_again() {
   mapfile -t tests < <(grep -o '<test [^>]*result="Fail"[^>]*' "$results/$suite.xml" | sed -E 's/.* type="([^"]*)".* method="([^"]*)".*/\1.\2/' | sort -u)
   [ "$f" -le $few ] && [ ${#tests[@]} -gt 0 ] || return 0
   for test in "${tests[@]}"; do again+=(-method "$test"); done
+  use_packaged_program
   timeout --foreground --kill-after=10 "$limit" "$(program "$suite")" -noColor -noLogo -parallelMode none "${again[@]}" -result-xml "$results/$suite.again.xml" >"$results/$suite.again.log" 2>&1 ||
     { echo "$suite failed again:"; show_failures "$results/$suite.again.log"; return 0; }
   [ "$(total passed "$results/$suite.again.xml")" -ge "$f" ] || return 0
@@ -38,6 +36,8 @@ run_again() {
 }
 
 show_failures() { grep -A 25 -E '\[FAIL\]|\[ERROR\]|[Ee]xception' "$1" | head -n 150; }
+
+use_packaged_program() { [ ! -f "$results/program/ham4db.dll" ] || export HAM4DB_PROGRAM=$PWD/$results/program/ham4db.dll; }
 
 has_program() { ! among "$1" analyzers format model; }
 
@@ -90,6 +90,7 @@ run_suite() {
   [ -z "$only" ] || options+=(-method "*$only*")
   # These start dozens of managers, most of which never recover anything.
   [[ ! $suite =~ ^(managers|faults|cli)$ ]] || local -x Ham4Db__PrecompileRecoveries=false
+  use_packaged_program
   { time timeout --foreground --kill-after=10 "$limit" "$(program "$suite")" -noColor -noLogo "${options[@]}" -result-xml "$xml" >"$log" 2>&1; } 2>"$results/$suite.cpu"
   code=$?
   if [ -f "$xml" ]; then

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Reflection;
 using System.Text.Json;
 using Ham4Db.Faults.Tests.Drawing;
 using Ham4Db.Topologies;
@@ -10,11 +9,7 @@ namespace Ham4Db.Faults.Tests.Manager;
 internal sealed class ServiceProcess : IAsyncDisposable
 {
     /// <summary>The file that is started; another one where another build of the product is to be judged.</summary>
-    public static string Program { get; set; } =
-        typeof(ServiceProcess)
-            .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-            .Single(m => m.Key == "Service")
-            .Value!;
+    public static string Program { get; set; } = ManagerProgram.Path;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("ham4db-faults-").FullName;
     private readonly ScratchFolder _scratch;

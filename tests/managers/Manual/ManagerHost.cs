@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Ham4Db.Topologies;
@@ -11,10 +10,7 @@ namespace Ham4Db.Managers.Tests.Manual;
 /// <summary>The reader's shell. It translates between the manual's addresses and paths and those of the test.</summary>
 internal sealed class ManagerHost(IReadOnlyList<IDatabaseServer> servers) : IAsyncDisposable
 {
-    private static readonly string Program = typeof(ManagerHost)
-        .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-        .Single(attribute => attribute.Key == "Service")
-        .Value!;
+    private static readonly string Program = ManagerProgram.Path;
 
     private readonly string _api = $"127.0.0.1:{FreePorts.Choose()}";
     private readonly JsonObject _settings = [];

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net.Http.Json;
-using System.Reflection;
 using System.Text.Json;
 using Ham4Db.Topologies;
 
@@ -9,10 +8,7 @@ namespace Ham4Db.Managers.Tests.Support;
 /// <summary>One manager: <c>ham4db up</c> with a configuration file and a data folder of its own.</summary>
 internal sealed class ManagerProcess : IAsyncDisposable
 {
-    private static readonly string Program = typeof(ManagerProcess)
-        .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-        .Single(m => m.Key == "Service")
-        .Value!;
+    private static readonly string Program = ManagerProgram.Path;
 
     private readonly string _folder;
     private readonly string _configuration;
