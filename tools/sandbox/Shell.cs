@@ -42,7 +42,7 @@ public static class Shell
             return process.ExitCode == 0
                 ? await output
                 : throw new TopologyException(
-                    $"'{program} {string.Join(' ', arguments)}' failed with exit code {process.ExitCode}: {Tail(await errors + await output)}"
+                    $"'{program} {string.Join(' ', arguments)}' failed with exit code {process.ExitCode}: {Tail(await errors)}\n{Tail(await output)}"
                 );
         }
         finally

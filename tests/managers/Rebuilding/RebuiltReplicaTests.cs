@@ -48,7 +48,8 @@ public sealed class RebuiltReplicaTests
         var uid = await lab.BeginAsync(1);
         await lab.WaitAsync("the old data is moved", () => Task.FromResult(lab.Leftovers(1).Any(IsOldData)));
 
-        await lab.Manager.RunAsync("rebuilds", lab.Address(0), "--cancel", uid);
+        // On a busy machine, the rebuild would end before the CLI has started.
+        await lab.Manager.PostAsync($"api/v2/clusters/{lab.Address(0)}/rebuilds/{uid}/cancel", new { });
 
         Assert.StartsWith("Canceled", await lab.ErrorAsync(), StringComparison.Ordinal);
         await lab.AssertFollowAsync(1);
