@@ -20,6 +20,12 @@ using System.Diagnostics.CodeAnalysis;
     Scope = "type",
     Target = "~T:Ham4Db.Functions.Publishing.PgBouncerSession"
 )]
+[assembly: SuppressMessage(
+    "ApiDesign",
+    "RS0030",
+    Scope = "type",
+    Target = "~T:Ham4Db.Functions.Publishing.RecentAddresses"
+)]
 [assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:Ham4Db.Functions.Publishing.EtcdTarget")]
 [assembly: SuppressMessage(
     "ApiDesign",

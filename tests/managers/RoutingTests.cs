@@ -323,6 +323,24 @@ public sealed class RoutingTests
     }
 
     [Fact]
+    public async Task The_verdict_names_a_member_that_fails_the_checks_of_HAProxy()
+    {
+        await using var cluster = Create("haproxy");
+        await cluster.StartAsync("mariadb");
+        var port = cluster.Servers[2].Port;
+
+        // The name identifies the member, and the server does not listen on the other address.
+        await ReconfigureAsync(
+            cluster,
+            "haproxy.cfg",
+            "listen shop-replicas",
+            $"backend shop-primary-checks\n  server 127.0.0.1:{port} 127.0.0.2:{port} check\n\nlisten shop-replicas"
+        );
+
+        await UntilReportedAsync(cluster, $"cannot connect to 127.0.0.1:{port}");
+    }
+
+    [Fact]
     public async Task Check_names_an_HAProxy_that_cannot_test_its_connections()
     {
         await using var cluster = Create("haproxy");

@@ -25,6 +25,10 @@ internal static class SystemSetup
         }
     }
 
+    public static bool IsInstalled(string program) => Find(program) is not null;
+
+    public static async Task<bool> IsSELinuxEnforcingAsync() => await TryAsync(new("getenforce")) is (0, "Enforcing");
+
     /// <summary>Replaces a file atomically, unless it has this text.</summary>
     /// <returns>Whether it has changed.</returns>
     public static async Task<bool> WriteAsync(string path, string text, UnixFileMode mode, string owner = "root:root")
@@ -55,6 +59,16 @@ internal static class SystemSetup
         File.Move(work, path, overwrite: true);
         await RunAsync("sync", Path.GetDirectoryName(path)!);
         return true;
+    }
+
+    /// <summary>Replaces the text of root's file, and keeps its mode and its group.</summary>
+    public static async Task RewriteAsync(string path, string text)
+    {
+        if (!OperatingSystem.IsWindows() && await ReadAsync(path) != text)
+        {
+            var owner = await RunAsync("stat", "--format=%u:%g", path);
+            await WriteAsync(path, text, File.GetUnixFileMode(path), owner);
+        }
     }
 
     /// <summary>Creates a directory that only an account can open.</summary>

@@ -18,6 +18,9 @@ internal interface IRouterSession : IAsyncDisposable
     /// <summary>How its clients' connections to a server have fared; null if the router does not say.</summary>
     ConnectCounts? CountConnects(InstanceKey server) => null;
 
+    /// <summary>Whether the router's regular check finds a server unreachable; false if it has no such check.</summary>
+    bool FailsCheck(InstanceKey server) => false;
+
     /// <summary>Whether the router can open a connection to a server now; null if it cannot test that.</summary>
     Task<bool?> ConnectsToAsync(InstanceKey server, CancellationToken cancellationToken);
 

@@ -8,6 +8,9 @@ internal sealed record RouteTarget(InstanceKey Primary, IReadOnlyDictionary<Inst
     /// <summary>Former primaries that have not rejoined.</summary>
     public IReadOnlyList<InstanceKey> Demoted { get; init; } = [];
 
+    /// <summary>The members that responded to their last probe.</summary>
+    public IReadOnlyList<InstanceKey> Reached { get; init; } = [];
+
     /// <summary>Replicas that are not read-only.</summary>
     public IReadOnlyList<InstanceKey> Writable { get; init; } = [];
 

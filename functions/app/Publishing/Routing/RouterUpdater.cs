@@ -25,6 +25,7 @@ public sealed class RouterUpdater(
     private readonly ConcurrentDictionary<string, (string Wanted, long At)> _confirmed = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, long> _begun = new(StringComparer.Ordinal);
     private readonly ConnectFailures _failures = new(time);
+    private readonly FailedChecks _checks = new(time);
 
     /// <summary>Updates the routers of a cluster in parallel. It does not throw.</summary>
     /// <param name="route">The cluster's route.</param>
@@ -181,11 +182,13 @@ public sealed class RouterUpdater(
             }
 
             var setup = await session.InspectAsync(deadline.Token);
+            var unreached = _checks.Note(status, target.Reached.Where(session.FailsCheck));
+            var failsClients = _failures.Note(router.Id, route.Primary, session.CountConnects(route.Primary));
             var isCutOff =
-                _failures.Note(router.Id, route.Primary, session.CountConnects(route.Primary))
-                && view.Topology.Members.GetValueOrDefault(route.Primary) is { IsLastCheckValid: true };
+                unreached.Contains(route.Primary) || (failsClients && target.Reached.Contains(route.Primary));
             var problem =
                 isCutOff ? $"it cannot connect to {route.Primary}; check the network between them, or switch over"
+                : unreached.Count > 0 ? DescribeUnreached(unreached)
                 : !isBehind && session.IsPaused ? "it is paused, and applications wait until you resume it"
                 : FindGap(router, session, view, route.Primary) ?? setup.Problem;
             _confirmed[router.Id] = (wanted, time.GetTimestamp());
@@ -198,7 +201,10 @@ public sealed class RouterUpdater(
                 HasNoWriter = isCutOff || session.FindFault(route.Primary) is not null,
                 Missing = string.Join(
                     ' ',
-                    target.Readers.Keys.Where(key => session.Lacks(key) || session.FindFault(key) is not null).Order()
+                    target
+                        .Readers.Keys.Where(key => session.Lacks(key) || session.FindFault(key) is not null)
+                        .Union(unreached)
+                        .Order()
                 ),
                 Members = scope == UpdateScope.Everything ? string.Join(' ', members) : status.Members,
                 HasFailed = false,
@@ -216,6 +222,9 @@ public sealed class RouterUpdater(
             };
         }
     }
+
+    private static string DescribeUnreached(List<InstanceKey> members) =>
+        $"it cannot connect to {string.Join(", ", members)}; check the firewall and the name resolution of its host, and reload it if you correct a name";
 
     // Without the shared store, a difference may be another manager's newer decision, such as a hold or a downtime.
     private UpdateScope ScopeOf(
@@ -308,6 +317,7 @@ public sealed class RouterUpdater(
         var members = view.Topology.Members.Values.OrderBy(member => member.Key != primary).ToList();
         return new RouteTarget(primary, members.ToDictionary(member => member.Key, IsReadable))
         {
+            Reached = [.. members.Where(member => member.IsLastCheckValid).Select(member => member.Key)],
             Writable = [.. members.Where(member => !member.Snapshot.IsReadOnly).Select(member => member.Key)],
             Demoted =
             [

@@ -32,6 +32,16 @@ internal static partial class HAProxyConfiguration
     private const string End = "# End of Ham4Db's sections";
     private const string SocketName = "ham4db.sock";
 
+    // Later versions warn unless the conversion is chosen before a script is loaded.
+    private static readonly Version FirstWithLuaBooleans = new(3, 1, 1);
+
+    [GeneratedRegex(
+        @"^[ \t]*(?:bind|stats[ \t]+socket|(?:listen|frontend)[ \t]+\S+)[ \t]+(?:[^\s#,]*:(?<ports>[0-9]{1,5}(?:-[0-9]{1,5})?),?)+(?=\s|$)",
+        RegexOptions.Multiline,
+        matchTimeoutMilliseconds: 1000
+    )]
+    private static partial Regex Binding { get; }
+
     [GeneratedRegex(
         @"^listen (?<name>\S+)-primary\n  bind :(?<port>[0-9]{1,5})\n(?:  server \S+ (?<server>\S+) disabled\n|  .*\n)*",
         RegexOptions.Multiline,
@@ -42,13 +52,27 @@ internal static partial class HAProxyConfiguration
     /// <summary>The present file with Ham4Db's sections at its end, so that its own account, log and proxies stay.</summary>
     /// <param name="present">The file.</param>
     /// <param name="clusters">Their sections are replaced. The others stay, because a new store may not know them yet.</param>
-    public static string Merge(string present, IReadOnlyList<RoutedClusterView> clusters)
+    /// <param name="host">This host.</param>
+    public static string Merge(string present, IReadOnlyList<RoutedClusterView> clusters, RouterHost host)
     {
         var (own, _) = Split(present);
         var kept = ClustersIn(present).ExceptBy(clusters.Select(cluster => cluster.Name), cluster => cluster.Name);
-        var sections = clusters.Concat(kept).OrderBy(cluster => cluster.Port).Select(Listeners);
-        return $"{own.TrimEnd()}\n\n{Begin}\n{Common(own)}\n{string.Concat(sections)}{End}\n";
+        var sections = clusters
+            .Concat(kept)
+            .OrderBy(cluster => cluster.Port)
+            .Select(cluster => Listeners(cluster, host));
+        return $"{own.TrimEnd()}\n\n{Begin}\n{Common(own, host)}\n{string.Concat(sections)}{End}\n";
     }
+
+    /// <summary>The ports that the rest of the file binds. A stopped HAProxy could not be asked for them.</summary>
+    public static IEnumerable<int> PortsOfOthersIn(string present) =>
+        Binding
+            .Matches(Split(present).Own)
+            .SelectMany(line => line.Groups["ports"].Captures)
+            .Select(ports =>
+                Array.ConvertAll(ports.Value.Split('-'), port => int.Parse(port, CultureInfo.InvariantCulture))
+            )
+            .SelectMany(range => Enumerable.Range(range[0], Math.Max(0, range[^1] - range[0]) + 1));
 
     /// <summary>The clusters that Ham4Db's sections serve.</summary>
     public static List<RoutedClusterView> ClustersIn(string present) =>
@@ -72,8 +96,9 @@ internal static partial class HAProxyConfiguration
     }
 
     // On Debian 12, TLS on a stats socket has no effect, so a proxy in front of a Unix socket provides it.
-    private static string Common(string own)
+    private static string Common(string own, RouterHost host)
     {
+        var conversion = host.Version >= FirstWithLuaBooleans ? "tune.lua.bool-sample-conversion normal\n  " : "";
         var chroot = ValueOf(own, "chroot");
         var folder = chroot ?? "/run/haproxy";
         return $$"""
@@ -81,7 +106,7 @@ internal static partial class HAProxyConfiguration
               hard-stop-after 10s
               stats socket {{folder}}/{{SocketName}} mode 600 user {{ValueOf(own, "user") ?? "root"}} level admin
               stats maxconn 100
-              lua-load {{ScriptFile}}
+              {{conversion}}lua-load {{ScriptFile}}
 
             defaults
               mode tcp
@@ -91,7 +116,7 @@ internal static partial class HAProxyConfiguration
               default-server init-addr libc,none
 
             listen ham4db-managers
-              bind :{{AdminPort}} ssl crt {{CertificateFile}} ca-file {{AuthorityFile}} verify required
+              {{Bind(AdminPort, host, $" ssl crt {CertificateFile} ca-file {AuthorityFile} verify required")}}
               tcp-request session reject unless { ssl_c_s_dn(cn) -m str "{{AuthorityPin.ManagerName}}" }
               timeout client 10s
               server runtime unix@{{(chroot is null ? folder : "")}}/{{SocketName}}
@@ -99,26 +124,34 @@ internal static partial class HAProxyConfiguration
             """;
     }
 
-    private static string Listeners(RoutedClusterView cluster)
-    {
-        var servers = string.Concat(
+    private static string Bind(int port, RouterHost host, string options = "") =>
+        $"bind :{port}{options}" + (host.UsesIPv6 ? $"\n  bind :::{port} v6only{options}" : "");
+
+    private static string Servers(RoutedClusterView cluster, string options) =>
+        string.Concat(
             cluster.Servers.Select(server =>
-                $"  server {server[..server.LastIndexOf(':')].Trim('[', ']').Replace(':', '-')} {server} disabled\n"
+                $"  server {server[..server.LastIndexOf(':')].Trim('[', ']').Replace(':', '-')} {server} {options}\n"
             )
         );
+
+    private static string Listeners(RoutedClusterView cluster, RouterHost host)
+    {
+        var servers = Servers(cluster, "disabled");
         return $$"""
             listen {{cluster.Name}}-primary
-              bind :{{cluster.Port}}
+              {{Bind(cluster.Port, host)}}
               tcp-request inspect-delay 10s
               tcp-request content lua.ham4db-wait {{cluster.Name}}-primary
               retries 0
             {{servers}}
             listen {{cluster.Name}}-replicas
-              bind :{{cluster.Port + 1}}
+              {{Bind(cluster.Port + 1, host)}}
               use_backend {{cluster.Name}}-primary if { nbsrv({{cluster.Name}}-replicas) eq 0 }
               balance roundrobin
               option redispatch 1
             {{servers}}
+            backend {{cluster.Name}}-primary-checks
+            {{Servers(cluster, "check inter 2s fall 2 rise 1")}}
 
             """;
     }

@@ -84,7 +84,10 @@ internal static class RouterCommand
                 $"There is no {HAProxyConfiguration.MainFile}. Install the package haproxy first."
             );
         var present = HAProxyConfiguration.ClustersIn(before);
-        request["port"] = ChoosePort((int?)request["port"], $"{request["cluster"]}", present);
+        var host = await RouterHost.InspectAsync($"{request["name"]}", cancellationToken);
+        var listening = RouterHost.FindListening();
+        var ports = new RouterPorts(before, listening);
+        request["port"] = ports.Choose($"{request["cluster"]}", (int?)request["port"]);
         var (client, _) = await JoinClient.OpenAsync(manager, $"{request["token"]}", cancellationToken);
         using var closing = client;
         var certificate = await SystemSetup.ReadAsync(HAProxyConfiguration.CertificateFile)
@@ -94,14 +97,16 @@ internal static class RouterCommand
         var clusters = (await client.SendAsync("join/router?dryRun=true", request, cancellationToken)).Deserialize<
             List<RoutedClusterView>
         >(ApiJson.Options)!;
+        var (name, port) = (clusters[0].Name, clusters[0].Port);
+        ports.EnsureFree(name, port);
         await SystemSetup.WriteAsync(HAProxyConfiguration.CertificateFile, certificate, SystemSetup.Private);
         await SystemSetup.WriteAsync(HAProxyConfiguration.AuthorityFile, client.Authority, SystemSetup.ForAll);
         await SystemSetup.WriteAsync(HAProxyConfiguration.ScriptFile, HAProxyConfiguration.Script, SystemSetup.ForAll);
-        var merged = HAProxyConfiguration.Merge(before, clusters);
+        var merged = HAProxyConfiguration.Merge(before, clusters, host);
         var mode = OperatingSystem.IsWindows() ? default : File.GetUnixFileMode(HAProxyConfiguration.MainFile);
         try
         {
-            await LoadAsync(merged, mode, isForced: !IsListening(clusters[0].Port));
+            await LoadAsync(merged, mode, isForced: !listening.Contains(port));
             await client.SendAsync("join/router", request, cancellationToken);
         }
         catch (JoinException) when (merged != before)
@@ -110,7 +115,6 @@ internal static class RouterCommand
             throw;
         }
 
-        var (name, port) = (clusters[0].Name, clusters[0].Port);
         await EnsureAnswerAsync(port, cancellationToken);
         var unknown = present
             .Select(cluster => cluster.Name)
@@ -124,21 +128,6 @@ internal static class RouterCommand
                 $"HAProxy {(merged == before ? "already serves" : "serves")} {name}: the primary at {request["name"]}:{port}, and the replicas at port {port + 1}."
             )
         );
-    }
-
-    // Applications rely on the ports in the file, even if a new store does not know them.
-    private static int? ChoosePort(int? wanted, string name, List<RoutedClusterView> present)
-    {
-        var port = wanted
-            ?? present.Find(cluster => cluster.Name == name)?.Port
-            ?? present.Max(cluster => (int?)cluster.Port + 2);
-        var owner = present.Find(cluster => cluster.Name != name && cluster.Port - port is > -2 and < 2);
-        return owner is null
-            ? port
-            : throw new CliException(
-                ExitCodes.Refused,
-                $"Port {port} or {port + 1} of this router serves the cluster {owner.Name}."
-            );
     }
 
     private static async Task LoadAsync(string text, UnixFileMode mode, bool isForced)
@@ -168,12 +157,6 @@ internal static class RouterCommand
         ).CreateSelfSigned(now.AddDays(-1), now.AddYears(20));
         return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }
-
-    private static bool IsListening(int port) =>
-        Array.Exists(
-            System.Net.NetworkInformation.IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners(),
-            endpoint => endpoint.Port == port
-        );
 
     private static async Task EnsureAnswerAsync(int port, CancellationToken cancellationToken)
     {

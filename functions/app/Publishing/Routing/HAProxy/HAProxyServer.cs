@@ -17,6 +17,11 @@ internal sealed record HAProxyServer(string Backend, string Name, string Address
 
     public bool HasZeroWeight { get; init; }
 
+    /// <summary>Its counters; null if HAProxy has not shown them.</summary>
+    public ConnectCounts? Counts { get; init; }
+
+    public bool HasSessions { get; init; }
+
     /// <summary>Why it gets no connections even when it is enabled; null if no reason is known.</summary>
     public string? Fault =>
         this switch
@@ -60,21 +65,27 @@ internal sealed record HAProxyServer(string Backend, string Name, string Address
         ];
     }
 
-    /// <summary>Reads the counters of each server, by name, from the CSV of <c>show stat</c>.</summary>
-    public static Dictionary<string, ConnectCounts> ParseCounts(string? answer)
+    /// <summary>Gives a backend's servers their counters from the CSV of <c>show stat</c>.</summary>
+    public static List<HAProxyServer> WithCounts(List<HAProxyServer> servers, string? answer)
     {
-        if (answer?.Split('\n', StringSplitOptions.RemoveEmptyEntries) is not [['#', ' ', .. var header], .. var rows])
+        if (answer?.Split('\n', StringSplitOptions.RemoveEmptyEntries) is not [['#', ' ', .. var header], .. var lines])
         {
-            return [];
+            return servers;
         }
 
         var columns = header.Split(',');
-        return rows.Select(row => columns.Zip(row.Split(',')).ToLookup(cell => cell.First, cell => cell.Second))
-            .DistinctBy(row => row["svname"].FirstOrDefault())
-            .ToDictionary(
-                row => row["svname"].FirstOrDefault(""),
-                row => new ConnectCounts(Read(row["econ"]), Read(row["bout"]))
-            );
+        var rows = lines
+            .Select(line => columns.Zip(line.Split(',')).ToLookup(cell => cell.First, cell => cell.Second))
+            .ToList();
+        return servers.ConvertAll(server =>
+            rows.Find(row => row["svname"].Contains(server.Name)) is { } row
+                ? server with
+                {
+                    Counts = new(Read(row["econ"]), Read(row["bout"])),
+                    HasSessions = Read(row["scur"]) > 0,
+                }
+                : server
+        );
 
         static long Read(IEnumerable<string> cell) =>
             long.TryParse(cell.FirstOrDefault(), CultureInfo.InvariantCulture, out var count) ? count : 0;

@@ -8,11 +8,16 @@ internal sealed class HAProxySession(
     HAProxyAdmin admin,
     List<HAProxyServer> writers,
     List<HAProxyServer> readers,
-    Dictionary<string, ConnectCounts> counts
+    List<HAProxyServer> checks
 ) : IRouterSession
 {
     private const string AddedPrefix = "ham4db-";
     private const int ServersOnly = 4;
+
+    // Its servers get no clients, so a failed check changes no route.
+    private const string ChecksSuffix = "-checks";
+
+    private bool IsJoined => admin.Fingerprint.Length > 0;
 
     private bool HasUnknownWriter => writers.Exists(server => server is { Member: null, IsDisabled: false });
 
@@ -30,9 +35,10 @@ internal sealed class HAProxySession(
     {
         string[] backends =
             admin.ReaderBackend.Length > 0 ? [admin.WriterBackend, admin.ReaderBackend] : [admin.WriterBackend];
+        var checking = admin.WriterBackend + ChecksSuffix;
         var answers = await HAProxySocket.SendAsync(
             admin,
-            [.. backends.Select(ShowServers), $"show stat {admin.WriterBackend} {ServersOnly} -1", "show cli level"],
+            [.. backends.Select(ShowServers), .. backends.Select(ShowCounts), ShowServers(checking), "show cli level"],
             cancellationToken
         );
 
@@ -42,18 +48,21 @@ internal sealed class HAProxySession(
             throw new RouterException($"its socket has level {level}, and needs level admin");
         }
 
-        var servers = await Task.WhenAll(
-            backends.Select(
-                (backend, index) =>
-                    MatchAsync(
-                        HAProxyServer.Parse(backend, answers.ElementAtOrDefault(index) ?? ""),
-                        members,
-                        cancellationToken
-                    )
-            )
+        var routing = backends.Select(
+            (backend, index) =>
+                HAProxyServer.WithCounts(
+                    HAProxyServer.Parse(backend, answers.ElementAtOrDefault(index) ?? ""),
+                    answers.ElementAtOrDefault(backends.Length + index)
+                )
         );
-        var counts = HAProxyServer.ParseCounts(answers.ElementAtOrDefault(backends.Length));
-        return new HAProxySession(admin, servers[0], servers.ElementAtOrDefault(1) ?? [], counts);
+
+        // Older configurations have no backend for checks.
+        var state = answers.ElementAtOrDefault(2 * backends.Length);
+        var checks = state is ['1', '\n', ..] ? HAProxyServer.Parse(checking, state) : [];
+        var servers = await Task.WhenAll(
+            routing.Prepend(checks).Select(listed => MatchAsync(listed, members, cancellationToken))
+        );
+        return new HAProxySession(admin, servers[1], servers.ElementAtOrDefault(2) ?? [], checks: servers[0]);
     }
 
     public bool WritesTo(InstanceKey server) => writers.Exists(writer => writer.Member == server && !writer.IsDisabled);
@@ -66,8 +75,10 @@ internal sealed class HAProxySession(
         return faults.Contains(null) ? null : faults.FirstOrDefault();
     }
 
-    public ConnectCounts? CountConnects(InstanceKey server) =>
-        writers.Find(writer => writer.Member == server) is { } found ? counts.GetValueOrDefault(found.Name) : null;
+    public ConnectCounts? CountConnects(InstanceKey server) => writers.Find(writer => writer.Member == server)?.Counts;
+
+    public bool FailsCheck(InstanceKey server) =>
+        checks.Exists(check => check.Member == server && check is { IsStopped: true, IsDisabled: false });
 
     // The recipe's Lua script adds this command. Without it, HAProxy answers with its help text. It takes an address,
     // because HAProxy can no longer delete a server that Lua has looked up.
@@ -103,16 +114,17 @@ internal sealed class HAProxySession(
         var added = writers.Where(server =>
             server.Member is not null && server.Name.StartsWith(AddedPrefix, StringComparison.Ordinal)
         );
-        return Task.FromResult(
-            new RouterSetup(
-                Problem: null,
-                [
-                    .. added.Select(server =>
-                        $"Ham4Db added {server.Member} to {server.Backend} without the other servers' options; list it in the configuration"
-                    ),
-                ]
+        var warnings = added
+            .Select(server =>
+                $"Ham4Db added {server.Member} to {server.Backend} without the other servers' options; list it in the configuration"
             )
-        );
+            .ToList();
+        if (IsJoined && checks.Count == 0)
+        {
+            warnings.Add("it does not check its connections to the members; repeat 'ham4db router add' there");
+        }
+
+        return Task.FromResult(new RouterSetup(Problem: null, warnings));
     }
 
     // HAProxy knows nothing of transactions, so there is nothing to wait for.
@@ -129,17 +141,21 @@ internal sealed class HAProxySession(
             await TryAddAsync(target.Primary, cancellationToken);
         }
 
+        await FollowNamesAsync(target.Reached, cancellationToken);
+
         // If no server is recognized as the primary, an unrecognized one may be it.
         var isMissing = Lacks(target.Primary);
         var others = writers.Where(server =>
             server.Member != target.Primary && (server.Member is not null || !isMissing)
         );
+        var leaving = others
+            .Concat(readers.Where(server => IsReadable(server) == false))
+            .Where(server => !server.IsDisabled || server.HasSessions);
         await RunAsync(
             [
-                .. others.SelectMany(Disable),
+                .. await HAProxyClients.DisableAsync(admin, [.. leaving], cancellationToken),
                 .. writers.Where(server => server.Member == target.Primary).SelectMany(Enable),
                 .. readers.Where(server => IsReadable(server) == true).SelectMany(Enable),
-                .. readers.Where(server => IsReadable(server) == false).SelectMany(Disable),
             ],
             cancellationToken
         );
@@ -171,10 +187,9 @@ internal sealed class HAProxySession(
     private static string[] Enable(HAProxyServer server) =>
         server.IsDisabled || server.IsDraining ? [$"set server {server.Path} state ready"] : [];
 
-    private static string[] Disable(HAProxyServer server) =>
-        server.IsDisabled ? [] : [$"set server {server.Path} state maint", $"shutdown sessions server {server.Path}"];
-
     private static string ShowServers(string backend) => $"show servers state {backend}";
+
+    private static string ShowCounts(string backend) => $"show stat {backend} {ServersOnly} -1";
 
     private static async Task<List<HAProxyServer>> MatchAsync(
         List<HAProxyServer> listed,
@@ -206,6 +221,17 @@ internal sealed class HAProxySession(
                 .Where(member => member.Key.Port == server.Port && member.Addresses.Contains(server.Address))
                 .Select(member => (InstanceKey?)member.Key)
                 .FirstOrDefault();
+    }
+
+    // A configuration of an earlier recipe may rely on addresses that differ from the manager's.
+    private async Task FollowNamesAsync(IReadOnlyList<InstanceKey> reached, CancellationToken cancellationToken)
+    {
+        if (IsJoined || checks.Count > 0)
+        {
+            // HAProxy confirms each change in words. The checks show whether it has worked.
+            var commands = HAProxyAddresses.Follow([.. writers, .. readers, .. checks], reached, RecentAddresses.Of);
+            await HAProxySocket.SendAsync(admin, commands, cancellationToken);
+        }
     }
 
     // This is a last resort, because a server that is added at run time lacks the options in the configuration.

@@ -7,7 +7,8 @@ namespace Ham4Db.Functions.Publishing;
 /// <summary>Sends command lines to HAProxy's runtime API.</summary>
 internal static class HAProxySocket
 {
-    private const int MaxAnswerBytes = 1 << 20;
+    // The list of sessions has 300 bytes for each.
+    private const int MaxAnswerBytes = 32 << 20;
 
     // HAProxy admits ten connections by default, and all managers and clusters share them.
     private const int MaxConnections = 3;
