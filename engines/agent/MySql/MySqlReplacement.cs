@@ -18,6 +18,7 @@ internal sealed class MySqlReplacement(
 ) : IDataReplacement
 {
     private const int MostContents = 2000;
+    private const int LeastFreeBytes = 4 << 20;
     private const string WasRunning = "was-running";
     private const string Stopped = "stopped";
     private const string Installed = "installed";
@@ -54,17 +55,18 @@ internal sealed class MySqlReplacement(
         var folder = SwapOf(request).Copy;
         await method.AbortAsync(cancellationToken);
         Folders.Delete(folder);
-        var copying = request.Rebuild.FromBackup
-            ? RestoreAsync(folder, progress, cancellationToken)
-            : method.CopyAsync(request, folder, progress, cancellationToken);
-        var expected = request.Rebuild.ExpectedBytes;
-        while (!copying.IsCompleted)
+        try
         {
-            var bytes = Folders.Size(folder, _ => true);
-            progress.Say($"{bytes >> 20} MiB copied", expected > 0 ? (int)Math.Min(99, bytes * 100 / expected) : null);
-            await Task.WhenAny(copying, Task.Delay(TimeSpan.FromSeconds(2), time, CancellationToken.None));
+            await FillAsync(folder, request, progress, cancellationToken);
         }
-        await copying;
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            // The running server shares the disk with the partial copy.
+            await method.AbortAsync(cancellationToken);
+            Folders.Delete(folder);
+            throw;
+        }
+
         DurableFile.SyncFileSystem(folder);
     }
 
@@ -142,6 +144,38 @@ internal sealed class MySqlReplacement(
     }
 
     private DataSwap SwapOf(ActRequest request) => new(options, layout, journal, request.Order);
+
+    // The copying programs wait for space instead of failing.
+    private async Task FillAsync(
+        string folder,
+        ActRequest request,
+        IActionProgress progress,
+        CancellationToken cancellationToken
+    )
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var copying = request.Rebuild.FromBackup
+            ? RestoreAsync(folder, progress, stop.Token)
+            : method.CopyAsync(request, folder, progress, stop.Token);
+        var expected = request.Rebuild.ExpectedBytes;
+        while (!copying.IsCompleted)
+        {
+            if (new DriveInfo(options.MySql.WorkFolder).AvailableFreeSpace < LeastFreeBytes)
+            {
+                await stop.CancelAsync();
+                await Task.WhenAny(copying);
+                throw new ActionFailedException(
+                    $"The disk of {options.MySql.WorkFolder} is full, so the copy was deleted."
+                );
+            }
+
+            var bytes = Folders.Size(folder, _ => true);
+            progress.Say($"{bytes >> 20} MiB copied", expected > 0 ? (int)Math.Min(99, bytes * 100 / expected) : null);
+            await Task.WhenAny(copying, Task.Delay(TimeSpan.FromSeconds(2), time, CancellationToken.None));
+        }
+
+        await copying;
+    }
 
     private async Task RestoreAsync(string folder, IActionProgress progress, CancellationToken cancellationToken)
     {

@@ -117,6 +117,17 @@ public static class RebuildRules
         }
     }
 
+    /// <summary>Why a server seems to belong to another cluster. MariaDB's GTIDs do not tell, because server IDs repeat.</summary>
+    public static IEnumerable<string> WhyForeign(ClusterTopology topology, InstanceSnapshot server) =>
+        server is { Key.Engine: DatabaseEngine.MySql, Replication: { IsConnected: true, Source: var source } }
+        && !topology.Members.ContainsKey(topology.CanonicalKey(source))
+        && !topology.Members.Values.Any(member => member.Snapshot.Replicas.Contains(server.Key))
+            ?
+            [
+                $"{server.Key} replicates from {source}, which is not in this cluster. If it has this cluster's data, stop its replication first.",
+            ]
+            : [];
+
     /// <summary>Why a server cannot follow the primary with the data that it has. The primary was probed later.</summary>
     public static IEnumerable<string> WhyNotAttach(InstanceSnapshot server, InstanceSnapshot primary)
     {

@@ -223,7 +223,7 @@ public sealed class RebuildPlanning(
                 Steps = [AttachStep(key)],
                 Refusals = server is null
                     ? [$"{key} does not respond."]
-                    : [.. RebuildRules.WhyNotAttach(server, primary)],
+                    : [.. RebuildRules.WhyForeign(topology, server), .. RebuildRules.WhyNotAttach(server, primary)],
             };
         var lacksAccount =
             key.Engine == DatabaseEngine.MySql && await credentials.FindAsync(topology, cancellationToken) is null;
