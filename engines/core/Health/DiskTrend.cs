@@ -14,6 +14,9 @@ public sealed class DiskTrend
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(30);
 
+    // Most bulk loads end before they have filled a disk that is still half empty.
+    private static readonly TimeSpan HorizonWhileHalfEmpty = TimeSpan.FromMinutes(30);
+
     private readonly List<(TimeSpan At, long FreeBytes)> _samples = [];
 
     /// <summary>Adds a measurement with its monotonic time.</summary>
@@ -23,6 +26,11 @@ public sealed class DiskTrend
         _samples.RemoveAll(sample => at - sample.At > Window);
         _samples.Add((at, disk.FreeBytes));
         var left = Enumerable.Range(0, Math.Max(0, _samples.Count - 2)).Min(EstimateFrom);
+        if (left > HorizonWhileHalfEmpty && disk.FreeBytes > disk.TotalBytes / 2)
+        {
+            return null;
+        }
+
         var space = $"{disk.Path} on {server} has {disk.FreeBytes / Mebibyte} MiB free.";
         if (left is null && disk.FreeBytes >= disk.TotalBytes * LeastFreeShare)
         {

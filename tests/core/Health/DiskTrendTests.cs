@@ -12,6 +12,7 @@ public sealed class DiskTrendTests
     [InlineData("has 10 MiB free. The disk is almost full.", 10)]
     [InlineData(null, 900, 900, 200, 200)] // One large file.
     [InlineData(null, 600, 599, 598)] // Too short a time to predict ten hours.
+    [InlineData(null, 800, 780, 760, 740, 720, 700)] // A load, on a disk that is mostly empty.
     [InlineData(null, 300, 200, 100, 800)] // Logs were purged.
     public void Steady_growth_is_reported_with_the_time_left(string? expected, params int[] freeEachMinute)
     {
