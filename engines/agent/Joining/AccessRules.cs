@@ -5,14 +5,25 @@ internal static class AccessRules
 {
     private const string Begin = "# Begin of Ham4Db's lines, which it replaces";
     private const string End = "# End of Ham4Db's lines";
+    private const string BeginChosen = "# Begin of the lines that 'ham4db set' replaces";
+    private const string EndChosen = "# End of the lines that 'ham4db set' replaces";
     private const string Managers = "ham4db_manager_a,ham4db_manager_b";
     private const string Replicas = "ham4db_replica_a,ham4db_replica_b";
 
     private static readonly string[] Loopback = ["127.0.0.1/32", "127.0.0.1", "::1/128", "localhost"];
 
-    /// <summary>The lines that are neither Ham4Db's own nor comments.</summary>
+    /// <summary>The lines that are neither Ham4Db's own, nor chosen, nor comments.</summary>
     public static IEnumerable<string> RulesIn(string text) =>
-        WithoutOwn(text).Where(line => line.Trim() is [not '#', ..]);
+        Without(WithoutOwn(text), BeginChosen, EndChosen).Where(line => line.Trim() is [not '#', ..]);
+
+    /// <summary>The file with the chosen rules behind Ham4Db's own, which none of them can then lock out.</summary>
+    public static string WithChosen(string text, IReadOnlyList<string> rules)
+    {
+        var lines = Without(text.Split('\n'), BeginChosen, EndChosen);
+        var place = Array.IndexOf(lines, End) + 1;
+        string[] chosen = rules.Count == 0 ? [] : [BeginChosen, .. rules, EndChosen];
+        return string.Join('\n', [.. lines[..place], .. chosen, .. lines[place..]]);
+    }
 
     /// <summary>The file with the lines for Ham4Db's roles in front. They decide nothing for any other role.</summary>
     /// <param name="text">The present file.</param>
@@ -32,11 +43,12 @@ internal static class AccessRules
         return $"{string.Join('\n', own.Concat(WithoutOwn(text))).TrimEnd()}\n{applications}";
     }
 
-    private static string[] WithoutOwn(string text)
+    private static string[] WithoutOwn(string text) => Without(text.Split('\n'), Begin, End);
+
+    private static string[] Without(string[] lines, string first, string last)
     {
-        var lines = text.Split('\n');
-        var begin = Array.IndexOf(lines, Begin);
-        var end = Array.IndexOf(lines, End);
+        var begin = Array.IndexOf(lines, first);
+        var end = Array.IndexOf(lines, last);
         return begin < 0 || end < begin ? lines : [.. lines[..begin], .. lines[(end + 1)..]];
     }
 

@@ -32,18 +32,10 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
     private string HelperArguments =>
         server.IsMySql ? $"{name} {server.Unit} {server.Socket} {OptionFolder}/zz-ham4db.cnf" : server.Unit;
 
-    private string? OptionFolder =>
-        Array.Find(
-            [
-                server.Product == "mariadb" ? "/etc/mysql/mariadb.conf.d" : "/etc/mysql/mysql.conf.d",
-                "/etc/mysql/conf.d",
-                "/etc/my.cnf.d",
-            ],
-            Directory.Exists
-        );
+    private string? OptionFolder => OptionFolders.Choose(server.Product);
 
     /// <exception cref="JoinException">The agent could not manage this server.</exception>
-    public void Check()
+    public async Task CheckAsync()
     {
         if (user == "root")
         {
@@ -79,9 +71,19 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
                 "The server does not read the option files of its package, so Ham4Db cannot add settings. Follow the manual setup."
             );
         }
+
+        await new MandatoryAccess(server, WorkFolder).CheckAsync();
     }
 
-    public async Task CreateWorkFolderAsync()
+    /// <summary>Lets a MySQL or MariaDB server read Ham4Db's option files and certificate, and use a copy of the data.</summary>
+    public async Task PrepareServerAsync()
+    {
+        await OptionFolders.IncludeAsync(OptionFolder!);
+        await CreateWorkFolderAsync();
+        await new MandatoryAccess(server, WorkFolder).AllowAsync();
+    }
+
+    private async Task CreateWorkFolderAsync()
     {
         if (WorkFolder == new AgentOptions().StateFolder)
         {

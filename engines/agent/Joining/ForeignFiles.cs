@@ -17,6 +17,12 @@ internal static partial class ForeignFiles
     public static (uint User, uint Group)? FindOwner(string path) =>
         Status.Of(path) is { } status ? (status.User, status.Group) : null;
 
+    /// <summary>Whether a path is no link, and root owns both it and its directory, so that no account can replace it.</summary>
+    public static bool IsRootsOwn(string path) =>
+        new FileInfo(path).LinkTarget is null
+        && FindOwner(path) is { User: 0 }
+        && FindOwner(Path.GetDirectoryName(path) ?? path) is { User: 0 };
+
     /// <summary>Keeps a pipe or a device from stalling its reader. It is no substitute for <see cref="Impersonation"/>.</summary>
     /// <exception cref="IOException">The path exists, and does not lead to a small regular file.</exception>
     public static void EnsurePlain(string path)

@@ -19,6 +19,9 @@ internal sealed class HostFiles(string folder)
     /// <summary>What the managers have sent. It overrides agent.json.</summary>
     public string Settings => Path.Combine(folder, "settings.json");
 
+    /// <summary>What <c>ham4db set</c> has chosen for PostgreSQL.</summary>
+    public string Chosen => Path.Combine(folder, "chosen.json");
+
     public string PassFile => Path.Combine(folder, AuthorityPin.PassFileName);
 
     /// <summary>It exists while the server has not loaded the present certificate.</summary>

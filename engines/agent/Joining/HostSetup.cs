@@ -9,12 +9,21 @@ namespace Ham4Db.Agent.Joining;
 internal sealed class HostSetup(AgentOptions options, HostSync sync, PortTest ports, IServerSetup? server = null)
     : IDisposable
 {
+    private const uint Revision = 1;
+
     private readonly SemaphoreSlim _turn = new(1);
 
     public bool IsBusy => _turn.CurrentCount == 0;
 
     /// <returns>The answer, which names the problem if the step has failed.</returns>
     public async Task<SetupAnswer> RunAsync(SetupRequest request, CancellationToken cancellationToken)
+    {
+        var answer = await TakeStepAsync(request, cancellationToken);
+        answer.Revision = Revision;
+        return answer;
+    }
+
+    private async Task<SetupAnswer> TakeStepAsync(SetupRequest request, CancellationToken cancellationToken)
     {
         switch (request.Step)
         {
@@ -31,6 +40,11 @@ internal sealed class HostSetup(AgentOptions options, HostSync sync, PortTest po
                 when options.Database.ManagerUser == request.Agent?.User
                     || options.Database.ManagerUser == request.Manager?.User:
                 return new() { Problems = { "These accounts are in use, so the request is late." } };
+            case SetupStep.SetupRestoreAccounts when !AreCurrent(request):
+                return new()
+                {
+                    Problems = { "These are not the agent's current accounts, so they were not restored." },
+                };
             default:
                 return await RunOnServerAsync(request, cancellationToken);
         }
@@ -54,8 +68,11 @@ internal sealed class HostSetup(AgentOptions options, HostSync sync, PortTest po
         {
             SetupNames.Check(request);
 
-            // The server may be about to listen there itself.
-            ports.Close();
+            // The server may be about to listen there itself. These two steps can coincide with a test of the ports.
+            if (request.Step is not (SetupStep.SetupReloadCertificate or SetupStep.SetupSurvey))
+            {
+                ports.Close();
+            }
 
             // A caller that goes away must not leave a restart halfway.
             return await server.RunAsync(request, CancellationToken.None);
@@ -72,6 +89,17 @@ internal sealed class HostSetup(AgentOptions options, HostSync sync, PortTest po
     }
 
     public void Dispose() => _turn.Dispose();
+
+    // A manager with an outdated store must not bring back the passwords that a removed host knows.
+    private bool AreCurrent(SetupRequest request)
+    {
+        var login = options.Database.Engine == Engine.Mysql ? request.Agent : request.Manager;
+        var files = new HostFiles(options.HostFolder);
+        var stored = files.TryRead(options.Database.Engine == Engine.Mysql ? files.Settings : files.PassFile) ?? "";
+        return login is { Password.Length: > 0 }
+            && login.User == options.Database.ManagerUser
+            && stored.Contains(login.Password, StringComparison.Ordinal);
+    }
 
     private async Task<SetupAnswer> UpdateAsync(CancellationToken cancellationToken)
     {

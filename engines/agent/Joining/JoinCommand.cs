@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -24,7 +25,7 @@ internal static class JoinCommand
     /// <exception cref="JoinException">The host has not joined.</exception>
     public static async Task<int> RunAsync(string[] arguments)
     {
-        var given = ParseOptions([.. arguments.Skip(1)]);
+        var given = ParseOptions([.. arguments.Skip(1).SelectMany(SplitValue)]);
         var token = given?.GetValueOrDefault("--token") ?? Environment.GetEnvironmentVariable(JoinClient.TokenVariable);
         if (arguments is not [[not '-', ..] manager, ..] || given is null || token is null)
         {
@@ -37,10 +38,15 @@ internal static class JoinCommand
         var name = (
             given.GetValueOrDefault("--address") ?? earlier?["AdvertisedAddress"]?.ToString() ?? Dns.GetHostName()
         ).ToLowerInvariant();
+        if (!given.ContainsKey("--address"))
+        {
+            await EnsureOwnNameAsync(name);
+        }
+
         var server = Choose(await LocalServer.FindAllAsync(), given.GetValueOrDefault("--port"));
         var account = await server.ReadAccountAsync();
         var installation = new AgentInstallation(server, name, account[0], account[1]);
-        installation.Check();
+        await installation.CheckAsync();
         var (client, managers) = await JoinClient.OpenAsync(manager, token.Trim(), CancellationToken.None);
         using (client)
         {
@@ -70,7 +76,7 @@ internal static class JoinCommand
             var isChanged = await identity.SaveAsync(client.Authority, answer, account);
             if (server.IsMySql)
             {
-                await installation.CreateWorkFolderAsync();
+                await installation.PrepareServerAsync();
             }
 
             isChanged |= await installation.WriteAsync(identity.Token);
@@ -82,6 +88,36 @@ internal static class JoinCommand
         }
 
         return 0;
+    }
+
+    private static string[] SplitValue(string word) => word is ['-', '-', ..] ? word.Split('=', 2) : [word];
+
+    // The clone of a joined host has the original's name in its files.
+    private static async Task EnsureOwnNameAsync(string name)
+    {
+        var host = Dns.GetHostName().ToLowerInvariant();
+        if (name == host)
+        {
+            return;
+        }
+
+        var own = NetworkInterface
+            .GetAllNetworkInterfaces()
+            .SelectMany(network => network.GetIPProperties().UnicastAddresses, (_, unicast) => unicast.Address);
+        try
+        {
+            var addresses = await Dns.GetHostAddressesAsync(name);
+            if (!addresses.Any(IPAddress.IsLoopback) && !addresses.Intersect(own).Any())
+            {
+                throw new JoinException(
+                    $"This host has the files of {name}, but that name leads to another host. If this is a clone, add '--address {host} --replace'. Otherwise add '--address {name}'."
+                );
+            }
+        }
+        catch (Exception exception) when (exception is SocketException or ArgumentException)
+        {
+            // Only the other hosts must be able to resolve it.
+        }
     }
 
     private static Dictionary<string, string>? ParseOptions(List<string> words)

@@ -43,8 +43,14 @@ internal sealed class MySqlAccounts(bool isMariaDb, Version version, MySqlPasswo
         [$"DROP USER IF EXISTS '{request.Manager.User}'@'%', {AgentOf(request)}, '{request.Replica.User}'@'%'"];
 
     public IEnumerable<string> AddDatabase(SetupRequest request) =>
+        AddOwner(request).Prepend($"CREATE DATABASE IF NOT EXISTS `{request.Database}`");
+
+    /// <summary>The accounts of the request, and the owner of the managers' store if it names one.</summary>
+    public IEnumerable<string> Restore(SetupRequest request) =>
+        request.Owner is null ? Add(request) : Add(request).Concat(AddOwner(request));
+
+    private IEnumerable<string> AddOwner(SetupRequest request) =>
         [
-            $"CREATE DATABASE IF NOT EXISTS `{request.Database}`",
             $"CREATE USER IF NOT EXISTS '{request.Owner.User}'@'%' {hash.Identify(request.Owner.Password)}",
             $"GRANT ALL ON `{request.Database.Replace("_", @"\_", StringComparison.Ordinal)}`.* TO '{request.Owner.User}'@'%'",
         ];

@@ -16,6 +16,8 @@ internal sealed record MySqlHost(string Name, string Unit, string Socket, string
 {
     private const uint TimeoutSeconds = 60;
 
+    public string OptionFolder => Path.GetDirectoryName(OptionFile)!;
+
     /// <summary>The file that may hold the password of the server's root account.</summary>
     public string RootOptions { get; init; } = "/root/.my.cnf";
 
@@ -74,6 +76,19 @@ internal sealed record MySqlHost(string Name, string Unit, string Socket, string
         }
 
         return variables;
+    }
+
+    /// <returns>Null if nothing listens on the server's socket.</returns>
+    public async Task<Dictionary<string, string>?> TryReadVariablesAsync()
+    {
+        try
+        {
+            return await ReadVariablesAsync();
+        }
+        catch (ActionFailedException exception) when (exception.InnerException is SocketException)
+        {
+            return null;
+        }
     }
 
     private async Task<string> ReadPasswordAsync()

@@ -30,8 +30,10 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
     // MySQL has no infinite timeout. This is its highest, 49 days.
     private const string Forever = "4294967295";
 
-    // Applications break on a new primary that differs in these.
-    private static readonly string[] Inherited =
+    private const string ListensEverywhere = "bind_address = *";
+
+    /// <summary>Applications break on a new primary that differs in these.</summary>
+    public static readonly string[] Inherited =
     [
         "sql_mode",
         "character_set_server",
@@ -55,7 +57,12 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
 
     public bool IsInstalled => running.GetValueOrDefault("ssl_cert") == Files.Certificate;
 
-    public bool IsMariaDb => running["version"].Contains("MariaDB", StringComparison.Ordinal);
+    /// <summary>Whether Ham4Db has set the server up, or is doing so, instead of adopting it.</summary>
+    public bool IsOurs => installs || IsInstalled;
+
+    public bool IsMariaDb => IsOfMariaDb(running);
+
+    public Version Version => Version.Parse(running["version"].Split('-')[0]);
 
     /// <summary>The settings that the running server lacks.</summary>
     public IEnumerable<MySqlSetting> Missing =>
@@ -69,7 +76,14 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
     private string ReplicaSide => $"rpl_semi_sync_{(HasOldPlugins ? "slave" : "replica")}_enabled";
 
     private IEnumerable<MySqlSetting> All =>
-        Common.Concat(IsMariaDb ? MariaDb : MySql).Concat(installs || IsInstalled ? Identity : []);
+        Common.Concat(IsMariaDb ? MariaDb : MySql).Concat(IsOurs ? Identity : Listening);
+
+    // Tutorials open only the primary to other hosts.
+    private IEnumerable<MySqlSetting> Listening =>
+        running.GetValueOrDefault("bind_address") is "127.0.0.1" or "localhost" or "::1"
+        || ForeignFiles.ReadUnlinked(host.OptionFile)?.Contains(ListensEverywhere, StringComparison.Ordinal) == true
+            ? [new("bind_address", "*", SettingUse.Restart)]
+            : [];
 
     private IEnumerable<MySqlSetting> Common =>
         [
@@ -151,23 +165,8 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
         return string.Join('\n', lines);
     }
 
-    /// <summary>The option file that gives a new replica the primary's settings. Anything unknown is left out, because root writes it.</summary>
-    public static string ToOptionFile(SharedSettings primary)
-    {
-        var lines = primary
-            .Inherited.Where(setting => Inherited.Contains(setting.Key) && ForeignText.IsWord(setting.Value))
-            .OrderBy(setting => setting.Key, StringComparer.Ordinal)
-            .Select(setting => $"{OptionOf(setting.Key)} = \"{setting.Value}\"\n");
-        return $"# What the primary had when this server was added. Ham4Db does not change this file again.\n[mysqld]\n{string.Concat(lines)}";
-
-        static string OptionOf(string variable) =>
-            variable switch
-            {
-                "time_zone" => "default_time_zone",
-                "tx_isolation" => "transaction_isolation",
-                _ => variable,
-            };
-    }
+    public static bool IsOfMariaDb(IReadOnlyDictionary<string, string> variables) =>
+        variables["version"].Contains("MariaDB", StringComparison.Ordinal);
 
     /// <summary>The option file of a server that may acknowledge the commits of only some primaries.</summary>
     public string ToPlacementFile() =>

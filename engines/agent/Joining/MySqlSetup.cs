@@ -8,34 +8,44 @@ namespace Ham4Db.Agent.Joining;
 /// <summary>The steps of the setup on MySQL and MariaDB. They run as root, in <see cref="RootHelper"/>.</summary>
 internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
 {
-    private const string CountData = """
-        SELECT (SELECT COUNT(*) FROM information_schema.SCHEMATA
-                WHERE SCHEMA_NAME NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', 'test'))
-             + (SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'test')
-        """;
-
     // The server reads option files in the order of their names, so this one overrides Ham4Db's other one.
-    private string PlacementFile => Path.Combine(Path.GetDirectoryName(host.OptionFile)!, "zzz-ham4db-placement.cnf");
+    private string PlacementFile => Path.Combine(host.OptionFolder, "zzz-ham4db-placement.cnf");
 
     public async Task<SetupAnswer> RunAsync(SetupRequest request, CancellationToken cancellationToken)
     {
-        if (request.Step is SetupStep.SetupStart or SetupStep.SetupStop)
+        var chosen = new MySqlChosenSettings(host);
+        switch (request.Step)
         {
-            await SystemSetup.RunAsync("systemctl", request.Step == SetupStep.SetupStart ? "start" : "stop", host.Unit);
-            return new();
+            case SetupStep.SetupStart:
+                // After failed starts, systemd refuses the next one for a while.
+                await SystemSetup.TryAsync(new("systemctl", ["reset-failed", host.Unit]));
+                await SystemSetup.RunAsync("systemctl", "start", host.Unit);
+                return new();
+            case SetupStep.SetupStop:
+                await SystemSetup.RunAsync("systemctl", "stop", host.Unit);
+                return new();
+            case SetupStep.SetupApplySettings:
+                await chosen.ApplyAsync(request.Chosen ?? new(), await host.TryReadVariablesAsync());
+                return new();
         }
 
         var running = await host.ReadVariablesAsync();
         var settings = new MySqlSettings(host, running, request.Installs);
-        var version = Version.Parse(running["version"].Split('-')[0]);
-        var accounts = new MySqlAccounts(settings.IsMariaDb, version, new(running));
+        var accounts = new MySqlAccounts(settings.IsMariaDb, settings.Version, new(running));
         switch (request.Step)
         {
             case SetupStep.SetupSurvey:
-                return await SurveyAsync(request, running, settings, version);
+                return await new MySqlSurvey(host, running, settings).RunAsync(request);
+            case SetupStep.SetupPreviewSettings:
+                return await chosen.PreviewAsync(request.Chosen, running);
+            case SetupStep.SetupEnableGtids:
+                return await new MySqlGtids(host, running).AdvanceAsync(request);
+            case SetupStep.SetupRestoreAccounts:
+                await RestoreAsync(running, accounts.Restore(request));
+                break;
             case SetupStep.SetupConfigure:
                 await ReloadCertificateAsync(settings);
-                await ConfigureAsync(request.Installs, request.Restarts, settings);
+                await ConfigureAsync(running, request.Installs, request.Restarts);
                 break;
             case SetupStep.SetupStartAcknowledging:
                 File.Delete(PlacementFile);
@@ -73,66 +83,6 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         return former;
     }
 
-    // Earlier MariaDB releases truncate their binary log after a crash.
-    private static bool IsSupported(Version version, bool isMariaDb) =>
-        !isMariaDb
-            ? version >= new Version(8, 0, 26)
-            : (version.Major, version.Minor) switch
-            {
-                (10, 6) => version.Build >= 19,
-                (10, 11) => version.Build >= 9,
-                _ => version >= new Version(11, 4, 3),
-            };
-
-    private async Task<SetupAnswer> SurveyAsync(
-        SetupRequest request,
-        Dictionary<string, string> running,
-        MySqlSettings settings,
-        Version version
-    )
-    {
-        var missing = settings.Missing.ToList();
-        var sources = await ReadSourcesAsync(settings.IsMariaDb);
-        var answer = new SetupAnswer
-        {
-            Version = version.ToString(2),
-            HoldsData = await HoldsDataAsync(),
-            IsReplica = sources.Count > 0,
-            Sources = { sources },
-            IsWritable = running["read_only"] == "OFF",
-            Accounts = { (await host.QueryAsync("SELECT DISTINCT User FROM mysql.user")).Select(row => row[0]) },
-            Changes = { missing.Select(setting => $"{setting.Name}={setting.Value}") },
-            Shared = settings.Shared,
-            IsInstalled = settings.IsInstalled,
-            NeedsRestart = !settings.CanCopy || !missing.TrueForAll(settings.CanSetOnline),
-        };
-        if (!File.Exists(host.OptionFile))
-        {
-            answer.Changes.Add("start read-only");
-        }
-
-        if (!IsSupported(version, settings.IsMariaDb))
-        {
-            answer.Problems.Add(
-                $"Version {version} cannot be protected. Upgrade to MySQL 8.0.26, or MariaDB 10.6.19, 10.11.9 or 11.4.3."
-            );
-        }
-
-        if (settings.IsMariaDb && !DatabasePrograms.IsIn("", "mariadb-backup"))
-        {
-            answer.Problems.Add("mariadb-backup is not installed. Install that package, because copies need it.");
-        }
-
-        if (!request.Installs && running.GetValueOrDefault("gtid_mode", "ON") != "ON")
-        {
-            answer.Problems.Add(
-                "gtid_mode is not ON. Enable GTIDs first, because they can reject statements that an application uses."
-            );
-        }
-
-        return answer;
-    }
-
     private async Task ReloadCertificateAsync(MySqlSettings settings)
     {
         if (settings.IsInstalled)
@@ -141,12 +91,16 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         }
     }
 
-    private async Task<bool> HoldsDataAsync() => await host.QueryAsync(CountData) is not [["0"]];
-
-    private async Task<List<string>> ReadSourcesAsync(bool isMariaDb)
+    // A dump that replaces the accounts also stops MariaDB's replicas, so each of them restores its own, without a log.
+    private async Task RestoreAsync(Dictionary<string, string> running, IEnumerable<string> statements)
     {
-        var (statement, hostColumn) = isMariaDb ? ("SHOW ALL SLAVES STATUS", 3) : ("SHOW REPLICA STATUS", 1);
-        return [.. (await host.QueryAsync(statement)).Select(row => row[hostColumn])];
+        if (running.GetValueOrDefault("super_read_only") == "ON")
+        {
+            throw new ActionFailedException("The server is read-only, and gets the accounts from its primary.");
+        }
+
+        var isLogged = !MySqlSettings.IsOfMariaDb(running) && running["read_only"] == "OFF";
+        await host.QueryAsync(string.Join("; ", statements.Prepend($"SET SESSION sql_log_bin = {(isLogged ? 1 : 0)}")));
     }
 
     // root overrides read_only, and a write anywhere but on the primary would make that server diverge.
@@ -186,7 +140,7 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         MySqlAccounts accounts
     )
     {
-        if (!request.Confirmed && (await HoldsDataAsync() || await ReadSourcesAsync(settings.IsMariaDb) is not []))
+        if (!request.Confirmed && !await new MySqlSurvey(host, running, settings).IsEmptyAsync())
         {
             throw new ActionFailedException("The server holds data or replicates, so it was not changed.");
         }
@@ -197,16 +151,18 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         await host.QueryAsync(
             string.Join("; ", [.. unlock, "SET SESSION sql_log_bin = 0", .. accounts.AddAgent(request)])
         );
-        await ConfigureAsync(installs: true, restarts: true, settings);
+        await ConfigureAsync(running, installs: true, restarts: true);
 
         // These take effect on the copy, which has the primary's named time zones.
-        var inherited = Path.Combine(Path.GetDirectoryName(host.OptionFile)!, "zy-ham4db-inherited.cnf");
-        await ReplaceAsync(inherited, MySqlSettings.ToOptionFile(request.Shared ?? new()));
+        await new MySqlDefaults(host, running).InheritAsync(request.Shared ?? new());
+        await new MySqlChosenSettings(host).InheritAsync(request.Shared?.Chosen ?? new());
     }
 
-    private async Task ConfigureAsync(bool installs, bool restarts, MySqlSettings settings)
+    private async Task ConfigureAsync(Dictionary<string, string> running, bool installs, bool restarts)
     {
+        var settings = new MySqlSettings(host, running, installs);
         var before = await ReplaceAsync(host.OptionFile, settings.ToOptionFile());
+        await new MySqlDefaults(host, running).EnsureAsync(settings.IsOurs);
 
         // That unit would let any client start a fenced server. Most servers do not have it.
         await SystemSetup.TryAsync(new("systemctl", ["disable", "--now", Path.ChangeExtension(host.Unit, "socket")]));

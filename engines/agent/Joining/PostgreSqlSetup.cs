@@ -1,24 +1,23 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
+using Google.Protobuf.Collections;
 using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.PostgreSql;
 using Ham4Db.Agent.Protocol;
+using Ham4Db.Engines.Shared.Accounts;
 
 namespace Ham4Db.Agent.Joining;
 
 /// <summary>The steps of the setup on PostgreSQL. The agent's account is the server's superuser, so none needs root.</summary>
-internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms programs, CommandRunner runner)
+internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabasePrograms programs, CommandRunner runner)
     : IServerSetup
 {
     private const int OldestVersion = 13;
     private const int KeptWalMegabytes = 1024;
     private const int MostSlotMegabytes = 100 * 1024;
-
-    // A password's verifier stays out of the log and the statistics too.
-    private const string Preamble =
-        "SET log_statement = none; SET log_min_error_statement = panic; SET log_min_duration_statement = -1; SET client_min_messages = error; SET pg_stat_statements.track = none;";
 
     private const string HoldsData = """
         SELECT EXISTS (SELECT FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1'))
@@ -42,8 +41,17 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
         "standard_conforming_strings",
     ];
 
+    // Protection does not depend on their exact values.
+    private static readonly string[] Proposed = [.. Inherited, "wal_keep_size", "max_slot_wal_keep_size"];
+
     private readonly PostgreSqlServer _server = new(options, programs);
     private readonly HostFiles _files = new(options.HostFolder);
+    private readonly LocalSuperuser _sql = new(options, programs, runner);
+
+    private PostgreSqlChosenSettings Chosen => new(_files, _server, _sql);
+
+    [GeneratedRegex(@"(?<=^|\s)host='?(?<name>[^\s']+)'?", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex SourceHost { get; }
 
     // The server rewrites that file at every start.
     private bool IsStoppedEmpty =>
@@ -73,21 +81,29 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
                 await AwaitCopyAsync(request);
                 break;
             case SetupStep.SetupAddAccounts:
-                await QueryAsync(PostgreSqlAccounts.Add(request, version));
+                await _sql.QueryAsync(PostgreSqlAccounts.Add(request, version));
                 break;
             case SetupStep.SetupDropAccounts:
-                await QueryAsync(PostgreSqlAccounts.Drop(request));
+                await _sql.QueryAsync(PostgreSqlAccounts.Drop(request));
+                break;
+            case SetupStep.SetupRestoreAccounts:
+                await RestoreAccountsAsync(request, version);
+                break;
+            case SetupStep.SetupPreviewSettings:
+                return await Chosen.PreviewAsync(request.Chosen);
+            case SetupStep.SetupApplySettings:
+                await Chosen.ApplyAsync(request.Chosen ?? new());
                 break;
             case SetupStep.SetupAddDatabase:
-                await QueryAsync(PostgreSqlAccounts.AddDatabase(request));
+                await AddDatabaseAsync(request);
                 break;
             case SetupStep.SetupDropSlot:
-                await QueryAsync(
+                await _sql.QueryAsync(
                     $"SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_type = 'physical' AND slot_name = {PostgreSqlServer.Quote(request.Slot)}"
                 );
                 break;
             case SetupStep.SetupReloadCertificate:
-                await QueryAsync("SELECT pg_reload_conf()");
+                await _sql.QueryAsync("SELECT pg_reload_conf()");
                 break;
         }
 
@@ -111,8 +127,44 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
         );
     }
 
+    // The source stays the same server. The managers know it only by the name with which it has joined.
+    private static (string Name, string Value)[] RenameSource(string connInfo, MapField<string, string> names)
+    {
+        var renamed = SourceHost.Replace(connInfo, host =>
+            names.TryGetValue(host.Groups["name"].Value, out var name) && ForeignText.IsWord(name)
+                ? $"host={name}"
+                : host.Value
+        );
+        return renamed == connInfo ? [] : [("primary_conninfo", renamed)];
+    }
+
     private static void Replace(string path, string text) =>
         DurableFile.Write(path, Encoding.UTF8.GetBytes(text), File.GetUnixFileMode(path));
+
+    private async Task RestoreAccountsAsync(SetupRequest request, int version)
+    {
+        if (await _sql.QueryAsync("SELECT pg_is_in_recovery()") is not ["f"])
+        {
+            throw new ActionFailedException("The server is a standby, and gets the roles from its primary.");
+        }
+
+        await _sql.QueryAsync(PostgreSqlAccounts.Add(request, version));
+    }
+
+    private async Task AddDatabaseAsync(SetupRequest request)
+    {
+        var owners = await _sql.QueryAsync(
+            $"SELECT pg_get_userbyid(datdba) FROM pg_database WHERE datname = '{request.Database}'"
+        );
+        if (owners is [var owner] && owner != request.Owner.User)
+        {
+            throw new ActionFailedException(
+                $"The database {request.Database} exists and belongs to {owner}, so a new role would have no privileges in it. Use that role, or omit --database."
+            );
+        }
+
+        await _sql.QueryAsync(PostgreSqlAccounts.AddDatabase(request));
+    }
 
     private async Task<SetupAnswer> SurveyAsync(SetupRequest request, int version)
     {
@@ -127,20 +179,25 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
             };
         }
 
-        var running = await ReadSettingsAsync();
+        var running = await _sql.ReadSettingsAsync();
         var missing = FindMissing(request, running);
-        var isReplica = await QueryAsync("SELECT pg_is_in_recovery()") is ["t"];
+        var isReplica = await _sql.QueryAsync("SELECT pg_is_in_recovery()") is ["t"];
+        var sources = await _sql.QueryAsync("SELECT sender_host FROM pg_stat_wal_receiver");
+        string[] stopped = ["The standby does not stream from a primary. See its log, and start its replication."];
         return new()
         {
             Version = $"{version}",
-            HoldsData = await QueryAsync(HoldsData) is not ["f"],
+            HoldsData = await _sql.QueryAsync(HoldsData) is not ["f"],
             IsReplica = isReplica,
-            Sources = { await QueryAsync("SELECT sender_host FROM pg_stat_wal_receiver") },
+            Sources = { sources },
+            Obstacles = { isReplica && sources.Length == 0 ? stopped : [] },
+            PrivilegedAccounts = { await _sql.QueryAsync(PrivilegedUsers.OfPostgreSql) },
+            RestartsFirst = isReplica && missing.Exists(setting => setting.Name == "listen_addresses"),
             Slot = isReplica ? running["primary_slot_name"].Value : "",
             IsInstalled = running["ssl_cert_file"].Value == _files.Certificate,
             IsWritable = !isReplica && running["default_transaction_read_only"].Value == "off",
             CommitsWait = !isReplica && running["synchronous_standby_names"].Value.Length > 0,
-            Accounts = { await QueryAsync("SELECT rolname FROM pg_roles") },
+            Accounts = { await _sql.QueryAsync("SELECT rolname FROM pg_roles") },
             Changes = { missing.Select(setting => $"{setting.Name}={setting.Value}"), "Ham4Db's lines in pg_hba.conf" },
             NeedsRestart = missing.Exists(setting => running[setting.Name].NeedsRestart),
             Shared = new()
@@ -148,11 +205,15 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
                 Inherited = { Inherited.ToDictionary(name => name, name => running[name].Value) },
                 AccessRules = { AccessRules.RulesIn(await File.ReadAllTextAsync(running["hba_file"].Value)) },
                 UserMaps = { AccessRules.RulesIn(await File.ReadAllTextAsync(running["ident_file"].Value)) },
+                Chosen = Chosen.Read(),
             },
         };
     }
 
-    private List<(string Name, string Value)> FindMissing(SetupRequest request, Dictionary<string, Setting> running)
+    private List<(string Name, string Value)> FindMissing(
+        SetupRequest request,
+        Dictionary<string, PostgreSqlSetting> running
+    )
     {
         List<(string Name, string Value)> wanted = [("fsync", "on"), ("full_page_writes", "on"), ("hot_standby", "on")];
         if (running["synchronous_commit"].Value != "remote_apply")
@@ -190,6 +251,11 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
                 ("ssl_key_file", _files.Key),
             ]);
         }
+        else if (running["listen_addresses"].Value is "localhost" or "127.0.0.1" or "")
+        {
+            // Tutorials open only the primary to other hosts.
+            wanted.Add(("listen_addresses", "*"));
+        }
 
         // The managers retain WAL for members and backup tools only on a server that limits it.
         if (request.Installs && running["max_slot_wal_keep_size"].Value == "-1")
@@ -197,14 +263,19 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
             var megabytes = new DriveInfo(Path.Combine(programs.DataFolder, "pg_wal")).TotalSize >> 20;
             wanted.Add(("max_slot_wal_keep_size", $"{Math.Clamp(megabytes / 5, KeptWalMegabytes, MostSlotMegabytes)}"));
         }
+
         var inherited = request.Shared?.Inherited.Where(setting => Inherited.Contains(setting.Key)) ?? [];
         wanted.AddRange(inherited.Select(setting => (setting.Key, setting.Value)));
-        return wanted.FindAll(setting => running[setting.Name].Value != setting.Value);
+        var chosen = (request.Shared?.Chosen ?? Chosen.Read()).Values.Keys;
+        return wanted.FindAll(setting =>
+            running[setting.Name].Value != setting.Value
+            && !(Proposed.Contains(setting.Name) && chosen.Contains(setting.Name, StringComparer.OrdinalIgnoreCase))
+        );
     }
 
     private async Task ConfigureAsync(SetupRequest request)
     {
-        var running = await ReadSettingsAsync();
+        var running = await _sql.ReadSettingsAsync();
         var missing = FindMissing(request, running);
         var rules = running["hba_file"].Value;
         if (request.Shared is { AccessRules.Count: > 0 } primary)
@@ -214,8 +285,21 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
         }
 
         Replace(rules, AccessRules.Admit(await File.ReadAllTextAsync(rules), request.Installs));
-        await QueryAsync([
-            .. missing.Select(setting => $"ALTER SYSTEM SET {setting.Name} = {PostgreSqlServer.Quote(setting.Value)}"),
+        if (request.Shared is { } shared)
+        {
+            await Chosen.InheritAsync(shared.Chosen ?? new());
+        }
+
+        // ALTER SYSTEM would outrank every later edit of the files.
+        var proposed = missing
+            .Where(setting => request.Installs && Proposed.Contains(setting.Name))
+            .Where(setting => MainSettings.TrySet(running, setting.Name, setting.Value))
+            .ToList();
+        await _sql.QueryAsync([
+            .. missing
+                .Except(proposed)
+                .Concat(RenameSource(running["primary_conninfo"].Value, request.SourceNames))
+                .Select(setting => $"ALTER SYSTEM SET {setting.Name} = {PostgreSqlServer.Quote(setting.Value)}"),
             "SELECT pg_reload_conf()",
         ]);
 
@@ -234,7 +318,8 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
             await _server.StartAsync(progress: null, CancellationToken.None);
         }
 
-        var isEmpty = await QueryAsync(HoldsData) is ["f"] && await QueryAsync("SELECT pg_is_in_recovery()") is ["f"];
+        var isEmpty =
+            await _sql.QueryAsync(HoldsData) is ["f"] && await _sql.QueryAsync("SELECT pg_is_in_recovery()") is ["f"];
         if (!isEmpty && !request.Confirmed)
         {
             throw new ActionFailedException("The server holds data or replicates, so it was not changed.");
@@ -244,63 +329,4 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
         await _server.StopAsync(StopMode.StopFast, progress: null, CancellationToken.None);
         DurableFile.Write(_files.EmptyMark, [], DurableFile.Private);
     }
-
-    private async Task<Dictionary<string, Setting>> ReadSettingsAsync()
-    {
-        var rows = await QueryAsync(
-            @"SELECT name, context = 'postmaster', translate(setting, E'\n', ' ') FROM pg_settings"
-        );
-        return rows.Select(row => row.Split('|', 3))
-            .ToDictionary(row => row[0], row => new Setting(row[2], NeedsRestart: row[1] == "t"));
-    }
-
-    // The statements go through standard input, because every user of the host can read a program's arguments.
-    private async Task<string[]> QueryAsync(params IEnumerable<string> statements)
-    {
-        var postmaster = Postmaster.Read(programs.DataFolder);
-        if (!postmaster.Process.Alive)
-        {
-            throw new ActionFailedException("The server is not running. Start it.");
-        }
-
-        var script = string.Join(
-            '\n',
-            statements
-                .Select(statement =>
-                    statement.EndsWith(@"\gexec", StringComparison.Ordinal) ? statement : statement + ";"
-                )
-                .Prepend(Preamble)
-        );
-        string[] arguments =
-        [
-            "-X",
-            "-A",
-            "-t",
-            "-q",
-            "-w",
-            "-v",
-            "ON_ERROR_STOP=1",
-            "-v",
-            "VERBOSITY=terse",
-            "-h",
-            postmaster.SocketFolder ?? "",
-            "-p",
-            $"{postmaster.Port}",
-            "-U",
-            Environment.UserName,
-            "-d",
-            "postgres",
-        ];
-        var command = programs.CommandFor("psql", arguments, options.Database.ActionTimeout) with
-        {
-            StartsNothing = true,
-            WriteInput = (input, token) => input.WriteAsync(Encoding.UTF8.GetBytes(script + "\n"), token).AsTask(),
-        };
-        var result = await runner.RunAsync(command, CancellationToken.None);
-        return result.Succeeded
-            ? result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            : throw new ActionFailedException("psql", result with { Output = "" });
-    }
-
-    private sealed record Setting(string Value, bool NeedsRestart);
 }

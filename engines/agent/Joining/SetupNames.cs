@@ -11,12 +11,18 @@ internal static class SetupNames
     {
         Login?[] needed = request.Step switch
         {
-            SetupStep.SetupAddAccounts or SetupStep.SetupDropAccounts or SetupStep.SetupAwaitCopy =>
+            SetupStep.SetupRestoreAccounts when request.Owner is not null =>
             [
                 request.Manager,
                 request.Agent,
                 request.Replica,
+                request.Owner,
+                new() { User = request.Database, Password = "-" },
             ],
+            SetupStep.SetupAddAccounts
+            or SetupStep.SetupDropAccounts
+            or SetupStep.SetupAwaitCopy
+            or SetupStep.SetupRestoreAccounts => [request.Manager, request.Agent, request.Replica],
             SetupStep.SetupAddDatabase => [request.Owner, new() { User = request.Database, Password = "-" }],
             SetupStep.SetupDropSlot
                 when !request.Slot.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_') => [null],

@@ -33,7 +33,8 @@ internal static class PendingOptions
             && Normalize(next) != Normalize(now)
         );
 
-    private static string Normalize(string value) =>
+    /// <summary>The form in which an option's value and its variable's can be compared.</summary>
+    public static string Normalize(string value) =>
         value.ToUpperInvariant() switch
         {
             "ON" or "TRUE" => "1",

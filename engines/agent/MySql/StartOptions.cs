@@ -8,7 +8,9 @@ internal static class StartOptions
 {
     private const int MaxIncludeDepth = 10;
 
-    private static readonly string[] DefaultFiles = ["/etc/my.cnf", "/etc/mysql/my.cnf"];
+    /// <summary>The files that a packaged server reads, in that order.</summary>
+    public static readonly string[] DefaultFiles = ["/etc/my.cnf", "/etc/mysql/my.cnf"];
+
     private static readonly string[] Groups = ["[mysqld]", "[server]"];
     private static readonly string[] MariaDbGroups = [.. Groups, "[mariadb]", "[mariadbd]"];
 
@@ -27,6 +29,25 @@ internal static class StartOptions
         OrUnknown(
             () => LastValues(ReadGiven(ArgumentsOf(pid), isMariaDb).Concat(ReadPersisted(dataFolder))),
             unknown: []
+        );
+
+    /// <summary>The value that each option would have without one of the files; empty if that is unknown.</summary>
+    public static Dictionary<string, string> ReadFiles(bool isMariaDb, string except) =>
+        OrUnknown(
+            () =>
+                LastValues(
+                    DefaultFiles
+                        .Where(File.Exists)
+                        .SelectMany(file => Read(file, isMariaDb ? MariaDbGroups : Groups, depth: 0, except))
+                ),
+            unknown: []
+        );
+
+    /// <summary>Whether a line opens a group that some version of the server reads.</summary>
+    public static bool IsServerGroup(string line) =>
+        MariaDbGroups.Contains(
+            line.Split('-') is [var name, [>= '0' and <= '9', ..]] ? $"{name}]" : line,
+            StringComparer.OrdinalIgnoreCase
         );
 
     internal static bool AreReadOnly(IEnumerable<string> arguments, bool isMariaDb) =>
@@ -90,7 +111,7 @@ internal static class StartOptions
             .Select(setting => (setting.Key, $"{(setting.Value as JsonObject)?["Value"]}"));
     }
 
-    private static List<(string Name, string Value)> Read(string file, string[] groups, int depth)
+    private static List<(string Name, string Value)> Read(string file, string[] groups, int depth, string except = "")
     {
         List<(string Name, string Value)> options = [];
         var isServerGroup = false;
@@ -107,7 +128,10 @@ internal static class StartOptions
             {
                 var included = directive == "!includedir" ? Directory.GetFiles(path, "*.cnf") : [path];
                 options.AddRange(
-                    included.Order(StringComparer.Ordinal).SelectMany(other => Read(other, groups, depth + 1))
+                    included
+                        .Where(other => other != except)
+                        .Order(StringComparer.Ordinal)
+                        .SelectMany(other => Read(other, groups, depth + 1, except))
                 );
             }
             else if (isServerGroup)
@@ -118,7 +142,8 @@ internal static class StartOptions
         return options;
     }
 
-    private static (string Name, string Value) Parse(string option)
+    /// <summary>An option's name with underscores and without its prefix, and its value.</summary>
+    public static (string Name, string Value) Parse(string option)
     {
         var parts = option.Split('=', 2, StringSplitOptions.TrimEntries);
         var name = parts[0].Replace('-', '_').Replace("loose_", "", StringComparison.Ordinal);

@@ -88,7 +88,7 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             await _server.EnsureStoppedAsync(cancellationToken);
             DropOwnSlots(kept: facts?.AwaitedSlots?.Where(name => name != wantedSlot) ?? []);
             _server.Settings.Set(
-                new Dictionary<string, string>(StringComparer.Ordinal)
+                new Dictionary<string, string?>(StringComparer.Ordinal)
                 {
                     ["primary_conninfo"] = connection,
                     ["primary_slot_name"] = slot ?? request.Slot,

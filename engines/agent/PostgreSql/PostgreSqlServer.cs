@@ -64,6 +64,26 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
         return result.TimedOut ? throw new ActionFailedException("postgres", result) : result.Output.Trim();
     }
 
+    /// <summary>What the server would make of a value, in the setting's base unit.</summary>
+    /// <exception cref="ActionFailedException">It does not know the setting, or refuses the value.</exception>
+    public async Task<string> TrySettingAsync(string name, string value)
+    {
+        var result = await programs.TryAsync(
+            "postgres",
+            ["-C", name, "-D", programs.DataFolder, .. _configuration.ForServer, "-c", $"{name}={value}"],
+            _database.ActionTimeout,
+            CancellationToken.None
+        );
+        var reasons = result
+            .Error.Split('\n')
+            .Select(line => line.Split(":  ", 2))
+            .Where(parts => parts.Length == 2)
+            .Select(parts => parts[1].TrimEnd('.'));
+        return result.Succeeded
+            ? result.Output.Trim()
+            : throw new ActionFailedException($"The server refuses the value of {name}: {string.Join("; ", reasons)}.");
+    }
+
     public Task StartAsync(IActionProgress? progress, CancellationToken cancellationToken) =>
         StartAsync(HowToStart(), progress, cancellationToken);
 

@@ -26,16 +26,24 @@ internal sealed partial class SettingFiles(string dataFolder, string? mainFile)
     public bool HasRecoveryTarget =>
         Read().Any(setting => setting.Value.Length > 0 && NoTarget.GetValueOrDefault(setting.Key) is "");
 
+    private string MainPath => mainFile ?? Path.Combine(dataFolder, "postgresql.conf");
+
     private string AutomaticPath => Path.Combine(dataFolder, Automatic);
 
     /// <summary>The last value of each setting that the files mention.</summary>
-    public Dictionary<string, string> Read()
-    {
-        Dictionary<string, string> settings = new(StringComparer.OrdinalIgnoreCase);
-        ReadInto(settings, mainFile ?? Path.Combine(dataFolder, "postgresql.conf"), depth: 0);
-        ReadInto(settings, AutomaticPath, depth: 0);
-        return settings;
-    }
+    public Dictionary<string, string> Read() => ReadFiles(MainPath, AutomaticPath);
+
+    /// <summary>The same without what ALTER SYSTEM has set.</summary>
+    public Dictionary<string, string> ReadMain() => ReadFiles(MainPath);
+
+    /// <summary>Only what ALTER SYSTEM has set.</summary>
+    public Dictionary<string, string> ReadAutomatic() => ReadFiles(AutomaticPath);
+
+    public static bool Sets(string line, string name) =>
+        LinePattern.Match(line).Groups["name"].Value.Equals(name, StringComparison.OrdinalIgnoreCase);
+
+    public static string LineOf(string name, string value) =>
+        $"{name} = {PostgreSqlServer.Quote(value.Replace(@"\", @"\\", StringComparison.Ordinal))}";
 
     /// <summary>Makes the server start as a standby, and stay one.</summary>
     public void MarkStandby(StandbyFence? fence = null)
@@ -51,7 +59,7 @@ internal sealed partial class SettingFiles(string dataFolder, string? mainFile)
     private void ClearRecoveryTarget()
     {
         var settings = Read();
-        Dictionary<string, string> changes = [];
+        Dictionary<string, string?> changes = [];
         foreach (var (name, value) in NoTarget)
         {
             if (settings.GetValueOrDefault(name, value) != value)
@@ -66,25 +74,32 @@ internal sealed partial class SettingFiles(string dataFolder, string? mainFile)
         }
     }
 
-    /// <summary>Does what ALTER SYSTEM does.</summary>
-    public void Set(Dictionary<string, string> settings)
+    /// <summary>Does what ALTER SYSTEM does. Null resets a setting.</summary>
+    public void Set(Dictionary<string, string?> settings)
     {
         var exists = File.Exists(AutomaticPath);
         // Latin-1 preserves the bytes of the other lines, whatever their encoding is.
         var lines = exists ? File.ReadAllLines(AutomaticPath, Encoding.Latin1) : [];
-        var others = lines
-            .Where(line =>
-                !settings.Keys.Contains(LinePattern.Match(line).Groups["name"].Value, StringComparer.OrdinalIgnoreCase)
-            )
-            .Select(line => line + "\n");
-        var added = settings.Select(setting =>
-            $"{setting.Key} = {PostgreSqlServer.Quote(setting.Value.Replace(@"\", @"\\", StringComparison.Ordinal))}\n"
-        );
+        var others = lines.Where(line => !settings.Keys.Any(name => Sets(line, name))).Select(line => line + "\n");
+        var added = settings
+            .Where(setting => setting.Value is not null)
+            .Select(setting => LineOf(setting.Key, setting.Value!) + "\n");
         DurableFile.Write(
             AutomaticPath,
             [.. Encoding.Latin1.GetBytes(string.Concat(others)), .. Encoding.UTF8.GetBytes(string.Concat(added))],
             exists ? File.GetUnixFileMode(AutomaticPath) : DurableFile.Private
         );
+    }
+
+    private static Dictionary<string, string> ReadFiles(params string[] files)
+    {
+        Dictionary<string, string> settings = new(StringComparer.OrdinalIgnoreCase);
+        foreach (var file in files)
+        {
+            ReadInto(settings, file, depth: 0);
+        }
+
+        return settings;
     }
 
     private static void ReadInto(Dictionary<string, string> settings, string file, int depth)

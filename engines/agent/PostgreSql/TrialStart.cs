@@ -26,7 +26,9 @@ internal sealed partial class TrialStart(DatabasePrograms programs, ServerConfig
         "ssl_crl_file",
     ];
     private static readonly string[] Loaded = ["ssl", "shared_preload_libraries", "dynamic_library_path"];
-    private static readonly string[] Limits =
+
+    /// <summary>The settings in which a standby must not be lower than its primary.</summary>
+    public static readonly string[] Limits =
     [
         "max_connections",
         "max_worker_processes",

@@ -2,6 +2,7 @@ using Ham4Db.Core.Model;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Protection;
 using Ham4Db.Engines.PostgreSql.Connections;
+using Ham4Db.Engines.Shared.Accounts;
 using Npgsql;
 
 namespace Ham4Db.Engines.PostgreSql.Access;
@@ -37,14 +38,6 @@ internal sealed class PostgreSqlAccessCheck(ConnectionOpener opener, PostgreSqlE
         SELECT (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
           - coalesce(current_setting('reserved_connections', true)::int, 0))::text
         FROM pg_stat_activity WHERE backend_type = 'client backend'
-        """;
-
-    // A member of a superuser role can SET ROLE to it. OID 10 is the superuser that initdb created.
-    private const string Superusers = """
-        SELECT rolname::text FROM pg_roles account
-        WHERE rolcanlogin AND oid <> 10 AND rolname <> current_user
-          AND EXISTS (SELECT FROM pg_roles super WHERE super.rolsuper AND pg_has_role(account.oid, super.oid, 'MEMBER'))
-        ORDER BY 1
         """;
 
     private const string RemoteWriters = """
@@ -100,7 +93,7 @@ internal sealed class PostgreSqlAccessCheck(ConnectionOpener opener, PostgreSqlE
         using var connection = await opener.OpenAsync(key, timeout, cancellationToken);
         try
         {
-            var superusers = await connection.AskAsync(Superusers, timeout, cancellationToken);
+            var superusers = await connection.AskAsync(PrivilegedUsers.OfPostgreSql, timeout, cancellationToken);
             var writers = await connection.AskAsync(RemoteWriters, timeout, cancellationToken);
             return new([.. superusers.Select(row => row[0]!)]) { RemoteWriters = [.. writers.Select(row => row[0]!)] };
         }

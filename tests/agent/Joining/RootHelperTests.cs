@@ -57,9 +57,9 @@ public sealed class RootHelperTests
             },
         };
 
-        var file = MySqlSettings.ToOptionFile(requested);
+        var file = OptionLines.Write("Inherited.", MySqlDefaults.Inheritable(requested.Inherited));
 
-        Assert.EndsWith("\n[mysqld]\nmax_connections = \"300\"\n", file, StringComparison.Ordinal);
+        Assert.EndsWith("\n[mysqld]\nloose_max_connections = \"300\"\n", file, StringComparison.Ordinal);
     }
 
     [Fact]

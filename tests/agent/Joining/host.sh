@@ -21,8 +21,9 @@ mount -t tmpfs tmpfs /tmp
 mount --bind -o ro /proc/sys /proc/sys
 
 chmod 700 /root
-rm -rf /etc/mysql /etc/ham4db /etc/systemd/system/ham4db*
+rm -rf /etc/mysql /etc/my.cnf* /etc/ham4db /etc/systemd/system/ham4db*
 mkdir -p /etc/mysql/conf.d /etc/ham4db /etc/systemd/system /etc/only-root
+echo '!includedir /etc/mysql/conf.d/' >/etc/mysql/my.cnf
 grep -q ^ham4db-agent: /etc/group || echo ham4db-agent:x:64000: >>/etc/group
 printf '[client]\npassword = password-of-root\n' >/root/.my.cnf
 install -m 600 /dev/stdin /etc/only-root/secret <<<secret-of-root
@@ -63,6 +64,16 @@ started() {
 }
 
 listening() { until grep -q listening /run/log/server; do sleep 0.02; done; }
+
+# program NAME [OUTPUT]: installs a program that only logs its arguments.
+program() { printf '#!/bin/sh\necho %s "$@" >>/run/log/programs\necho %s\n' "$1" "${2:-}" | install /dev/stdin "/run/bin/$1"; }
+
+# confined PROFILE: shows the server as confined by AppArmor.
+confined() {
+  mkdir -p /run/log/attr
+  echo "$1 (enforce)" >/run/log/attr/current
+  mount --bind /run/log/attr "/proc/$(</run/log/pid)/attr"
+}
 
 # mysql [CGROUP]
 mysql() {
