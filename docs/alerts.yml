@@ -34,6 +34,14 @@ groups:
         annotations:
           summary: 'Commits in {{ $labels.alias }} do not wait for a replica.'
           command: 'ham4db status'
+      - alert: Ham4DbProtectionLost
+        expr: max by (cluster, alias) (ham4db_cluster_protected) == 0 and max by (cluster, alias) (max_over_time(ham4db_cluster_protected[7d])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.alias }} was protected, and no longer is.'
+          command: 'ham4db check {{ $labels.cluster }}'
       - alert: Ham4DbOwnPartFailing
         expr: ham4db_cluster_health_reason{code=~"(agent|manager|certificate|router|store)-.*"} > 0
         for: 5m

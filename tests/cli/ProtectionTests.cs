@@ -38,6 +38,20 @@ public sealed class ProtectionTests
         Assert.Equal(ExitCodes.Ok, run.ExitCode);
     }
 
+    [Theory, InlineData("status"), InlineData("status c1")]
+    public async Task A_cluster_whose_primary_has_just_failed_gets_no_advice_for_its_setup(string line)
+    {
+        var cluster = Cluster.Replace("\"lacks\"", "\"isFailingOver\":true,\"lacks\"", StringComparison.Ordinal);
+        await using var api = await FakeApi.StartAsync("/api/v2/clusters", $"[{cluster}]");
+        api.Add("/api/v2/recoveries?unacknowledged=true&size=11", "[]");
+        api.Add("/api/v2/clusters/c1", $$"""{"cluster":{{cluster}},"members":[],"state":{} }""");
+
+        var run = await CliRun.AskAsync(api.Address, line.Split(' '));
+
+        Assert.Contains("Protection is in use", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("no-agent", run.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_cluster_in_a_recovery_is_described_in_words()
     {

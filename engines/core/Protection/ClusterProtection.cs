@@ -27,6 +27,9 @@ public sealed record ClusterProtection(bool IsProtected, IReadOnlyList<Protectio
         LackCode.MissingWitnesses,
     ];
 
+    /// <summary>It was protected when its primary failed just now, and lacks only what that failure explains.</summary>
+    public bool IsFailingOver { get; init; }
+
     /// <summary>Whether a failure can explain everything that the cluster lacks.</summary>
     public bool IsOnlyImpaired() => Lacks.All(lack => Impairments.Contains(lack.Code));
 }

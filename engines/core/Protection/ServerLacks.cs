@@ -52,7 +52,7 @@ internal static class ServerLacks
             yield return new(
                 LackCode.ServerUnreachable,
                 "The server cannot be reached, so its settings are unknown.",
-                "Start it, or remove it with 'ham4db forget' if it is permanently gone.",
+                "Start the server. If it is permanently gone, remove a joined host with 'ham4db hosts remove', and any other with 'ham4db forget'.",
                 [server.Key]
             );
             yield break;

@@ -18,6 +18,7 @@ public sealed class ClusterEvaluation(
     StalledWork stalls,
     Reconciler reconciler,
     HealthAnnouncer health,
+    ProtectionAnnouncer protection,
     PrimaryWatch primaries,
     DemotionReview demotions,
     StalePrimaryFence stale,
@@ -162,6 +163,7 @@ public sealed class ClusterEvaluation(
         await demotions.ReviewAsync(topology, client, cancellationToken);
         await reconciler.RunAsync(record, topology, client, cancellationToken);
         await health.RunAsync(record, topology, client, cancellationToken);
+        await protection.RunAsync(record, topology, client, cancellationToken);
         await stalls.CheckAsync(record, client, cancellationToken);
     }
 

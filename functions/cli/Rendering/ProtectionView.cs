@@ -5,11 +5,20 @@ namespace Ham4Db.Cli.Rendering;
 /// <summary>Whether a cluster is protected, and what it lacks.</summary>
 internal static class ProtectionView
 {
+    public const string FailingOver = "Protection is in use, and is complete again when every server has returned.";
+
     /// <summary>Shows nothing for a service that is older than this verdict.</summary>
     public static void Show(Screen screen, ProtectionModel? protection)
     {
         if (protection is null)
         {
+            return;
+        }
+
+        // The remedies are for a setup, and nobody should follow them during a failover.
+        if (protection.IsFailingOver)
+        {
+            screen.Line($"  [yellow]{FailingOver}[/]");
             return;
         }
 

@@ -58,7 +58,10 @@ internal static class StatusView
         foreach (var cluster in lacking.Take(Most))
         {
             var next = $"ham4db status {NameInCommands(cluster, clusters)}";
-            screen.Line("  " + SafeText.Markup($"{cluster.Alias}: {Summarize(cluster.Protection!)} Next: {next}"));
+            var summary = cluster.Protection!.IsFailingOver
+                ? ProtectionView.FailingOver
+                : Summarize(cluster.Protection);
+            screen.Line("  " + SafeText.Markup($"{cluster.Alias}: {summary} Next: {next}"));
         }
 
         if (lacking.Count > Most)

@@ -260,6 +260,41 @@ public sealed class RecoveryGateTests
         );
     }
 
+    [Theory, InlineData("shop", true), InlineData("other", false)]
+    public void A_cluster_of_the_setup_commands_needs_no_acknowledgment_even_while_unprotected(
+        string alias,
+        bool isPaused
+    )
+    {
+        var created = new ManagedCluster
+        {
+            Name = "shop",
+            DataLoss = DataLossPolicy.Require,
+            Run = new() { Uid = "setup", Action = SetupAction.Create },
+        };
+        var options = new Ham4DbOptions { Stored = new([], [created], _ => null, "", "") };
+        var ended = new RecoveryRecord
+        {
+            Uid = "latest",
+            ClusterId = "c",
+            ClusterAlias = alias,
+            Kind = RecoveryKind.DeadPrimary,
+            Failed = One,
+            Status = RecoveryStatus.Succeeded,
+            Plan = new()
+            {
+                Kind = RecoveryKind.DeadPrimary,
+                ClusterId = "c",
+                OldPrimary = One,
+                Loss = DataLoss.Nothing with { Verdict = LossVerdict.None },
+            },
+        };
+
+        var pause = RecoveryGate.PauseAfter(new() { Term = new(One, Now) }, ended, options);
+
+        Assert.Equal(isPaused, pause is not null);
+    }
+
     private static ClusterState State(RecoveryKind kind, RecoveryStatus status) =>
         new() { RecentRecoveries = [new RecentRecovery("earlier", kind, One, Now.AddMinutes(-10), status)] };
 

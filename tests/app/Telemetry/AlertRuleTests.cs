@@ -19,6 +19,7 @@ public sealed class AlertRuleTests
     [InlineData("semi-sync timed out", "Ham4DbDurabilityLost")]
     [InlineData("lost agent", "Ham4DbOwnPartFailing")]
     [InlineData("no manager", "Ham4DbNotWatching")]
+    [InlineData("was protected", "Ham4DbProtectionLost")]
     public async Task Exactly_the_expected_alerts_fire(string fault, params string[] expected)
     {
         var metrics = await ScrapeAsync(fault);
@@ -31,7 +32,7 @@ public sealed class AlertRuleTests
             .Select(line => new
             {
                 series = line[..line.LastIndexOf(' ')],
-                values = $"{line[(line.LastIndexOf(' ') + 1)..]}+0x10",
+                values = (WasOne(line) ? "1 " : "") + $"{line[(line.LastIndexOf(' ') + 1)..]}+0x10",
             });
         var firing = new
         {
@@ -54,6 +55,9 @@ public sealed class AlertRuleTests
         };
 
         await RunPromtoolAsync(JsonSerializer.Serialize(test));
+
+        bool WasOne(string line) =>
+            fault == "was protected" && line.StartsWith("ham4db_cluster_protected{", StringComparison.Ordinal);
     }
 
     [Fact]

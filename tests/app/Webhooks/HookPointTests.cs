@@ -9,7 +9,7 @@ public sealed class HookPointTests
     [Theory]
     [InlineData(
         "",
-        "detection detection-ended post-failover post-primary-failover post-intermediate-failover post-graceful-takeover post-unsuccessful-failover post-take-primary"
+        "detection detection-ended post-failover post-primary-failover post-intermediate-failover post-graceful-takeover post-unsuccessful-failover post-take-primary protection-lost"
     )]
     [InlineData("pre-failover", "pre-failover pre-graceful-takeover")]
     [InlineData("pre-graceful-takeover", "pre-graceful-takeover")]

@@ -42,7 +42,7 @@ public sealed class ProtectionVerdictTests
             f => f.Member(3, m => m with { IsLastCheckValid = false }),
             "server-unreachable",
             [3],
-            "Start it"
+            "Start the server"
         ),
         ["an applier is stopped"] = new(
             ServerFlavor.MySql,

@@ -371,6 +371,18 @@ public sealed partial class ClusterEntity(
                 }
         );
 
+    /// <summary>Tells webhooks that protection is lost or back, unless they know.</summary>
+    public async Task AnnounceProtection(HookEvent hook) =>
+        await DecideAsync(state =>
+            state.IsUnprotectedAnnounced == (hook.Point == HookPoint.ProtectionLost)
+                ? state
+                : state with
+                {
+                    IsUnprotectedAnnounced = !state.IsUnprotectedAnnounced,
+                    Outbox = [.. state.Outbox, hook],
+                }
+        );
+
     /// <summary>Gives the cluster an alias that is stronger than any other; an empty one ends that.</summary>
     public async Task SetAlias(string alias) => await DecideAsync(state => state with { AliasOverride = alias });
 

@@ -162,11 +162,11 @@ public static class RecoveryGate
     /// <returns>Null if it needs an acknowledgment instead: data may be lost, or the operator has set the block period.</returns>
     public static TimeSpan? PauseAfter(ClusterState state, RecoveryRecord ended, Ham4DbOptions options)
     {
-        if (
-            state.Term is not { IsProtected: true }
-            || options.IsRecoveryPeriodBlockSet
-            || ended.Kind == RecoveryKind.DeadStandby
-        )
+        // Whatever a cluster of the setup commands lacks at the moment, its owner expects it to run unattended.
+        var isUnattended =
+            state.Term is { IsProtected: true }
+            || options.Stored.DataLossOf(ended.ClusterName, ended.ClusterAlias) is not null;
+        if (!isUnattended || options.IsRecoveryPeriodBlockSet || ended.Kind == RecoveryKind.DeadStandby)
         {
             return null;
         }

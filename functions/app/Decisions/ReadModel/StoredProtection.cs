@@ -6,13 +6,23 @@ namespace Ham4Db.Functions.Decisions;
 /// <summary>Gathers the facts for <see cref="ProtectionVerdict"/> from what is stored about a cluster.</summary>
 internal static class StoredProtection
 {
+    /// <summary>A failover and the rejoin of the former primary take less.</summary>
+    public static readonly TimeSpan TimeToReturn = TimeSpan.FromMinutes(1);
+
     /// <summary>The verdict that is shown. A failover goes by the term, so it must have the protection too.</summary>
     public static ClusterProtection Of(ClusterView view, GlobalSwitch global)
     {
         var protection = Of(view, global, view.Topology, view.Record.Setups);
-        return protection.IsProtected && view.State.Term is not { IsProtected: true }
-            ? ProtectionVerdict.NotInTerm
-            : protection;
+        if (view.State.Term is not { IsProtected: true })
+        {
+            return protection.IsProtected ? ProtectionVerdict.NotInTerm : protection;
+        }
+
+        var hasFailed =
+            view.Topology.Primary is not { IsLastCheckValid: true }
+            || view.State.ActiveRecovery is not null
+            || view.Now - view.State.LastRecovery?.EndedAt < TimeToReturn;
+        return protection with { IsFailingOver = hasFailed && !protection.IsProtected && protection.IsOnlyImpaired() };
     }
 
     /// <summary>The verdict on these observations alone.</summary>

@@ -9,6 +9,7 @@ public static class ClusterOperations
     public const string AcceptPrimary = "AcceptPrimary";
     public const string Acknowledge = "Acknowledge";
     public const string AnnounceHealth = "AnnounceHealth";
+    public const string AnnounceProtection = "AnnounceProtection";
     public const string AdoptTerm = "AdoptTerm";
     public const string ApproveRejoin = "ApproveRejoin";
     public const string BeginDowntime = "BeginDowntime";

@@ -3,6 +3,7 @@ import type { CSSProperties } from 'react';
 import { Link } from 'wouter';
 import { keyText } from '../api/key';
 import type { ClusterSummary } from '../api/types';
+import { protectionWord } from '../cluster/protectionWord';
 import { HealthBadge } from '../common/HealthBadge';
 import { Name } from '../common/Name';
 import { engineNames } from '../common/engineNames';
@@ -51,7 +52,7 @@ export function ClusterRow({ cluster, index, style }: { cluster: ClusterSummary;
         <Tooltip label={t(`durability.${cluster.durability}.help`)} multiline maw={300}>
           <span>{t(`durability.${cluster.durability}`)}</span>
         </Tooltip>
-        <Text size="xs" c="dimmed">{t(cluster.protection.isProtected ? 'protection.yes' : 'protection.no')}</Text>
+        <Text size="xs" c="dimmed">{t(protectionWord(cluster.protection))}</Text>
       </div>
       <div role="cell" className="wide-only">
         <Text size="sm" lineClamp={2} c={answer ? (answer.hold || answer.reason ? 'red' : 'blue') : candidate ? undefined : 'yellow'} title={next} className="untrusted">{next}</Text>

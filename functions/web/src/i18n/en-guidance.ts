@@ -71,6 +71,8 @@ export const guidance = {
   'rolling.switchover': 'Switch over from {name} to a replica',
   'protection.yes': 'Protected',
   'protection.yes.help': 'This cluster is protected: it has the setup that the guarantees of Ham4Db are made for.',
+  'protection.inUse': 'Protection in use',
+  'protection.inUse.help': 'The cluster was protected when its primary failed. Protection is complete again when every server has returned.',
   'protection.no': 'Not protected',
   'protection.no.help': 'This cluster is not protected. It can still be healthy, but lacks the following for the setup that the guarantees of Ham4Db are made for.',
   'check.open': 'Check failover',

@@ -72,6 +72,8 @@ export const guidanceZhCN: Record<keyof typeof guidance, string> = {
   'rolling.switchover': '从 {name} 切换到一个副本',
   'protection.yes': '受保护',
   'protection.yes.help': '该集群受保护：它具备 Ham4Db 各项保证所针对的配置。',
+  'protection.inUse': '保护生效中',
+  'protection.inUse.help': '主库发生故障时该集群处于受保护状态。所有服务器恢复后，保护即恢复完整。',
   'protection.no': '未受保护',
   'protection.no.help': '该集群未受保护。它仍可能是健康的，但与 Ham4Db 各项保证所针对的配置相比，还缺少以下条件。',
   'check.open': '检查故障切换',

@@ -25,6 +25,8 @@ internal static class HookText
                 HookPoint.PostTakePrimary => $"{cluster}: {successor} has changed places with {hook.Subject}",
                 HookPoint.HealthChanged => $"{cluster} is {(fields.Health == "atRisk" ? "at risk" : fields.Health)}",
                 HookPoint.PrimaryChanged => $"{cluster}: {successor} is the primary",
+                HookPoint.ProtectionLost => $"{cluster} is not protected",
+                HookPoint.ProtectionRestored => $"{cluster} is protected again",
                 HookPoint.Test => "Ham4Db: this is a test, nothing happened",
                 _ => $"{cluster}: {hook.Point} of {hook.Subject}",
             }
@@ -35,7 +37,7 @@ internal static class HookText
     public static HookSeverity Mood(HookEvent hook) =>
         hook.Point switch
         {
-            HookPoint.Detection => HookSeverity.Warning,
+            HookPoint.Detection or HookPoint.ProtectionLost => HookSeverity.Warning,
             HookPoint.PostUnsuccessfulFailover => HookSeverity.Bad,
             HookPoint.Test => HookSeverity.Neutral,
             HookPoint.HealthChanged when hook.Fields.Health == "down" => HookSeverity.Bad,

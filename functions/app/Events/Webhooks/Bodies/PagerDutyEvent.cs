@@ -14,7 +14,7 @@ internal static class PagerDutyEvent
     public static JsonObject Of(HookEvent hook, string routingKey)
     {
         var resolves = Resolves(hook);
-        var key = $"ham4db/{hook.Fields.ClusterId}/{hook.Subject}";
+        var key = KeyOf(hook);
         var message = new JsonObject
         {
             ["routing_key"] = routingKey,
@@ -48,10 +48,11 @@ internal static class PagerDutyEvent
 
     /// <summary>Whether an event resolves the incident that an earlier one would open.</summary>
     public static bool Supersedes(HookEvent later, HookEvent earlier) =>
-        Resolves(later)
-        && !Resolves(earlier)
-        && earlier.At <= later.At
-        && (later.Fields.ClusterId, later.Subject) == (earlier.Fields.ClusterId, earlier.Subject);
+        Resolves(later) && !Resolves(earlier) && earlier.At <= later.At && KeyOf(later) == KeyOf(earlier);
+
+    // A healthy cluster can be unprotected, so its verdict must not resolve that incident.
+    private static string KeyOf(HookEvent hook) =>
+        $"ham4db/{hook.Fields.ClusterId}/{(HookPoint.Chooses(HookPoint.ProtectionLost, hook.Point) ? "protection" : hook.Subject)}";
 
     private static bool Resolves(HookEvent hook) =>
         HookText.Mood(hook) is HookSeverity.Good

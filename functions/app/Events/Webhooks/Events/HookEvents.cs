@@ -4,6 +4,7 @@ using System.Text.Json;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Protection;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
 
@@ -84,24 +85,19 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
     /// <summary>What is told of a cluster's new verdict.</summary>
     public static HookEvent Of(ClusterRecord cluster, ClusterHealth health, DateTimeOffset at)
     {
-        var fields = new HookFields
-        {
-            ClusterId = cluster.ClusterId,
-            FailureCluster = cluster.Name,
-            FailureClusterAlias = cluster.Alias,
-            FailureClusterDomain = cluster.Domain,
-            FailureDescription = string.Join(' ', health.Reasons.Select(reason => reason.Description)),
-            Health = JsonNamingPolicy.CamelCase.ConvertName(health.State.ToString()),
-            Actor = RecoveryRequest.AutomaticActor,
-            OrchestratorHost = Environment.MachineName,
-        };
-        return new HookEvent(
-            $"{HookPoint.HealthChanged}-{cluster.ClusterId}-{at.UtcTicks}",
-            HookPoint.HealthChanged,
-            at,
-            fields
-        );
+        var hook = Of(HookPoint.HealthChanged, cluster, health.Reasons.Select(reason => reason.Description), at);
+        var state = JsonNamingPolicy.CamelCase.ConvertName(health.State.ToString());
+        return hook with { Fields = hook.Fields with { Health = state } };
     }
+
+    /// <summary>What is told when a cluster has lost its protection, or has it back.</summary>
+    public static HookEvent Of(ClusterRecord cluster, ClusterProtection protection, DateTimeOffset at) =>
+        Of(
+            protection.IsProtected ? HookPoint.ProtectionRestored : HookPoint.ProtectionLost,
+            cluster,
+            protection.Lacks.Select(lack => $"{lack.Description} {lack.Remedy}"),
+            at
+        );
 
     /// <summary>What is told of a detection, or of its end.</summary>
     /// <param name="point">Which of the two.</param>
@@ -177,6 +173,21 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
             Errors = operation.Errors,
         };
         return new HookEvent($"{operation.Uid}-{point}", point, operation.EndedAt ?? operation.StartedAt, fields);
+    }
+
+    private static HookEvent Of(string point, ClusterRecord cluster, IEnumerable<string> reasons, DateTimeOffset at)
+    {
+        var fields = new HookFields
+        {
+            ClusterId = cluster.ClusterId,
+            FailureCluster = cluster.Name,
+            FailureClusterAlias = cluster.Alias,
+            FailureClusterDomain = cluster.Domain,
+            FailureDescription = string.Join(' ', reasons),
+            Actor = RecoveryRequest.AutomaticActor,
+            OrchestratorHost = Environment.MachineName,
+        };
+        return new HookEvent($"{point}-{cluster.ClusterId}-{at.UtcTicks}", point, at, fields);
     }
 
     private async Task<HookEvent> OfAsync(

@@ -22,7 +22,8 @@ public sealed class OwnerPrecedence(MonitoredCluster cluster, FleetStore store, 
     /// <summary>Whether the other manager is expected to raise the alerts, so that one failure pages once.</summary>
     public bool LeavesAlerts => IsDeputy && !_hasActed && time.GetElapsedTime(_takenAt) < AlertDelay;
 
-    private bool IsDeputy => _takenWithoutStore is not null && _takenWithoutStore == store.DetachedSince;
+    /// <summary>Whether this manager monitors the cluster only because it cannot reach the shared store.</summary>
+    public bool IsDeputy => _takenWithoutStore is not null && _takenWithoutStore == store.DetachedSince;
 
     /// <summary>Notes that this manager has started a recovery, and so has to report its cause.</summary>
     public void NoteRecovery() => _hasActed = true;

@@ -49,6 +49,10 @@ public sealed record ClusterState : StoredRecord
     /// <summary>The verdict that webhooks were last told of; null if none was.</summary>
     public HealthState? AnnouncedHealth { get; init; }
 
+    /// <summary>Webhooks were told that the cluster has lost its protection, and not yet that it is back.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnprotectedAnnounced { get; init; }
+
     /// <summary>Demoted primaries that have not rejoined.</summary>
     public IReadOnlyList<DemotedInstance> Demoted { get; init; } = [];
 

@@ -42,6 +42,12 @@ public static class HookPoint
     /// <summary>A cluster has a new primary, for whatever reason. Only an endpoint that names this event is told.</summary>
     public const string PrimaryChanged = "primary-changed";
 
+    /// <summary>A cluster that was protected has not been for more than a minute. As a name it also chooses the all-clear.</summary>
+    public const string ProtectionLost = "protection-lost";
+
+    /// <summary>That cluster is protected again.</summary>
+    public const string ProtectionRestored = "protection-restored";
+
     /// <summary>Somebody tries an address.</summary>
     public const string Test = "test";
 
@@ -61,6 +67,7 @@ public static class HookPoint
         PostTakePrimary,
         HealthChanged,
         PrimaryChanged,
+        ProtectionLost,
     ];
 
     /// <summary>Whether what is about to happen waits for the answer.</summary>
@@ -72,6 +79,7 @@ public static class HookPoint
         || name switch
         {
             PreFailover => point == PreGracefulTakeover,
+            ProtectionLost => point == ProtectionRestored,
             PostPrimaryFailover => point == PostGracefulTakeover,
             PostFailover => point is PostPrimaryFailover or PostIntermediateFailover or PostGracefulTakeover,
             _ => false,
