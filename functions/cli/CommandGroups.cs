@@ -19,6 +19,7 @@ internal static class CommandGroups
         "create",
         "protect",
         "router",
+        "set",
         "status",
         "clusters",
         "topology",
@@ -43,7 +44,7 @@ internal static class CommandGroups
 
     private static readonly (string Title, string[] Names)[] Groups =
     [
-        ("Set up", ["init", "token", "create", "protect", "router", "join", "hosts", "rotate-passwords"]),
+        ("Set up", ["init", "token", "create", "protect", "router", "set", "join", "hosts", "rotate-passwords"]),
         (
             "Inspect",
             [
@@ -81,7 +82,10 @@ internal static class CommandGroups
                 "candidates",
             ]
         ),
-        ("Add, rebuild and restart", ["discover", "replica", "rebuild", "rebuilds", "exports", "rolling-restart"]),
+        (
+            "Add, rebuild and restart",
+            ["discover", "replica", "rebuild", "repair", "rebuilds", "exports", "rolling-restart"]
+        ),
         ("Sites and drills", ["place", "site", "drill", "schedule"]),
         ("Move replicas", [.. Moves, "can-replicate-from"]),
         (

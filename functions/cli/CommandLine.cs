@@ -154,6 +154,8 @@ internal static class CommandLine
             InitCommand.Create(environment),
             JoinCommand.Create(environment),
             RouterCommand.Create(environment),
+            SetCommand.Create(environment),
+            RepairCommand.Create(environment),
             .. SetupCommands.Create(environment),
             .. HostCommands.Create(environment),
             .. ProblemsCommand.Create(environment),

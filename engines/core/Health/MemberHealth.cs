@@ -85,6 +85,14 @@ public static class MemberHealth
         new(
             HealthCode.ReplicaNotReplicating,
             HealthState.Degraded,
+            (facts, member) => !IsExcused(member) && IsStoppedByError(member) && CanRebuild(facts),
+            names =>
+                $"An error has stopped replication on {names}. Unless you correct it there, they need a new copy of the data.",
+            (facts, _) => Repair(facts)
+        ),
+        new(
+            HealthCode.ReplicaNotReplicating,
+            HealthState.Degraded,
             (facts, member) => !IsExcused(member) && !Replicates(facts.Topology, member),
             names => $"These members do not replicate from the primary: {names}.",
             Problems
@@ -171,6 +179,18 @@ public static class MemberHealth
             $"The agent of {names} is down, so Ham4Db cannot see that server. Its replication still works.",
             ShowAgents
         );
+
+    private static bool IsStoppedByError(ClusterMember member) =>
+        member
+            is {
+                IsRebuilding: false,
+                Snapshot.Replication: { Applier: ReplicationThreadState.Stopped, ApplierError.Length: > 0 }
+            };
+
+    // Every member of a protected cluster has an agent.
+    private static bool CanRebuild(HealthFacts facts) => facts.Topology.Primary is { HoldsProtectedTerm: true };
+
+    private static string Repair(HealthFacts facts) => $"ham4db repair {facts.Topology.ClusterId}";
 
     private static string ShowOwnTransactions(InstanceKey key) =>
         key.Engine switch

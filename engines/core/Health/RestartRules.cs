@@ -32,15 +32,19 @@ public static class RestartRules
     /// <summary>Requires that a server can start as a standby with its current configuration files.</summary>
     public static string? CheckStart(InstanceKey key, StartCheck? start, InstanceSnapshot primary)
     {
-        if (start is { Problem.Length: > 0 })
+        if (CheckConfiguration(key, start) is { } problem)
         {
-            return $"{key} could not start again after its shutdown: {start.Problem}.";
+            return problem;
         }
 
         return CheckLimits(key, start, primary) is { } tooLow
             ? $"{tooLow} To lower this setting, restart the primary first."
             : null;
     }
+
+    /// <summary>Requires that a server's trial start has found no error.</summary>
+    public static string? CheckConfiguration(InstanceKey key, StartCheck? start) =>
+        start is { Problem.Length: > 0 } ? $"{key} would not start again after a shutdown: {start.Problem}." : null;
 
     /// <summary>Requires that no limit of a server is lower than the primary's after its next start.</summary>
     public static string? CheckLimits(InstanceKey key, StartCheck? start, InstanceSnapshot primary) =>

@@ -14,6 +14,7 @@ public static class SettingDifferences
         "character_set_server",
         "collation_server",
         "explicit_defaults_for_timestamp",
+        "log_bin_trust_function_creators",
         "lower_case_table_names",
         "require_secure_transport",
         "sql_mode",

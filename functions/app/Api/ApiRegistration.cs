@@ -147,6 +147,7 @@ public static class ApiRegistration
             .AddEndpoints<JoinEndpoints>()
             .AddEndpoints<HostEndpoints>()
             .AddEndpoints<SetupEndpoints>()
+            .AddEndpoints<ServerSettingsEndpoints>()
             .AddEndpoints<SeedEndpoints>()
             .AddEndpoints<MeasurementEndpoints>()
             .AddEndpoints<ManagerEndpoints>()

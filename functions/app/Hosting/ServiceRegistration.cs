@@ -96,6 +96,7 @@ public static class ServiceRegistration
         services.AddSingleton<DataDiskCheck>();
         services.AddSingleton<MemoryFallback>();
         services.AddSingleton<StartOptionUpkeep>();
+        services.AddSingleton<AccountUpkeep>();
         services.AddSingleton<ServiceMetrics>();
         services.TryAddSingleton<IHostQueues, NoQueueMetrics>();
         services.AddSingleton<TopologyReader>();

@@ -106,6 +106,11 @@ public sealed class ClusterMonitor(
                 : _ticksWaited + 1;
         }
 
+        if (cluster.Members.Any(setups.IsLockedOut))
+        {
+            setups.Begin(cluster.Topology, cancellationToken);
+        }
+
         var state = await cluster.ReadStateAsync(isToAct: false, cancellationToken);
         if (
             cluster.State.LastRecovery?.Epoch != state.LastRecovery?.Epoch

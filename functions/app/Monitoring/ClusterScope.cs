@@ -32,6 +32,7 @@ public static class ClusterScope
             .AddScoped<Reconciler>()
             .AddScoped<LostAcknowledgments>()
             .AddScoped<HealthAnnouncer>()
+            .AddScoped<ProtectionAnnouncer>()
             .AddScoped<PrimaryWatch>()
             .AddScoped<DetectionTrigger>()
             .AddScoped<DemotedPrimaryFencer>()
@@ -50,6 +51,7 @@ public static class ClusterScope
             .AddSingleton<OwnParts>()
             .AddSingleton<AccessChecks>()
             .AddSingleton<SettingChecks>()
+            .AddSingleton<AccessRuleChecks>()
             .AddScoped<PseudoGtidInjector>()
             .AddScoped<StartThrottle>();
 

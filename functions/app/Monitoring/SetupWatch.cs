@@ -8,6 +8,7 @@ namespace Ham4Db.Functions.Monitoring;
 public sealed class SetupWatch(
     SetupInspection inspection,
     StartOptionUpkeep startOptions,
+    AccountUpkeep accounts,
     BackgroundTasks background,
     TimeProvider time
 )
@@ -37,6 +38,10 @@ public sealed class SetupWatch(
             background.Observe(_running);
         }
     }
+
+    /// <summary>While a server refuses the manager, urgent probes replace the rounds that start inspections.</summary>
+    public bool IsLockedOut(ClusterMember member) =>
+        member is { IsLastCheckValid: false, IsLastCheckPartial: true } && accounts.Covers(member.Key);
 
     private ServerSetup? SetupOf(ClusterMember member)
     {
@@ -72,6 +77,12 @@ public sealed class SetupWatch(
         try
         {
             setup = await inspection.CompleteAsync(setup, member, cancellationToken);
+            if (accounts.IsDue(topology, member, setup))
+            {
+                await accounts.RunAsync(member, setup, cancellationToken);
+                setup = await inspection.CompleteAsync(setup, member, cancellationToken);
+            }
+
             if (startOptions.IsDue(topology, member, setup))
             {
                 await startOptions.RunAsync(topology, member, cancellationToken);

@@ -128,7 +128,7 @@ public static class SwitchoverRules
         {
             null => (CheckStatus.Warn, $"The agent could not test whether {old} can start again."),
             "" => (CheckStatus.Pass, $"The configuration of {old} passed a trial start."),
-            var problem => (CheckStatus.Fail, $"{old} could not start again after its shutdown: {problem}."),
+            var problem => (CheckStatus.Fail, $"{old} would not start again after a shutdown: {problem}."),
         };
         return new(CheckTopic.Settings, status, description, "", old);
     }

@@ -5,7 +5,7 @@ using Ham4Db.Core.Protection;
 namespace Ham4Db.Functions.Changes;
 
 /// <summary>Compares the members' settings. It runs only on request, because probes do not read these settings.</summary>
-public sealed class SettingChecks(EngineRegistry engines)
+public sealed class SettingChecks(EngineRegistry engines, AccessRuleChecks accessRules)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -23,7 +23,7 @@ public sealed class SettingChecks(EngineRegistry engines)
         var primary = topology.Primary;
         var present = answers.ElementAtOrDefault(members.FindIndex(member => member.Key == primary?.Key));
 
-        List<CheckLine> lines = [];
+        List<CheckLine> lines = [.. await accessRules.CheckAsync(topology, cancellationToken)];
         foreach (var (member, settings) in members.Zip(answers))
         {
             if (present is not null && settings is not null && member.PromotionRule != PromotionRule.MustNot)

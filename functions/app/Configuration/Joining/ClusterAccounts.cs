@@ -1,3 +1,4 @@
+using Ham4Db.Agent.Protocol;
 using Ham4Db.Core.Ports;
 using Ham4Db.Engines.Shared.Tls;
 
@@ -37,6 +38,17 @@ internal sealed record ClusterAccounts(string Set, string ManagerPassword, strin
         encrypted is not null && secret.Decrypt(encrypted).Split(' ') is [var set, var manager, var agent, var replica]
             ? new(set, manager, agent, replica)
             : null;
+
+    /// <summary>A step of the setup that is about these accounts.</summary>
+    public SetupRequest ToRequest(SetupStep step, bool requiresTls) =>
+        new()
+        {
+            Step = step,
+            RequiresTls = requiresTls,
+            Manager = new() { User = Manager, Password = ManagerPassword },
+            Agent = new() { User = Agent, Password = AgentPassword },
+            Replica = new() { User = Replica.User, Password = Replica.Password },
+        };
 
     public string Encrypt(SharedSecret secret) =>
         secret.Encrypt($"{Set} {ManagerPassword} {AgentPassword} {ReplicaPassword}");

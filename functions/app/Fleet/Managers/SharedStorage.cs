@@ -48,7 +48,7 @@ public static class SharedStorage
     )
     {
         // Managers without the store know nothing of each other, and each would do the work.
-        SharedOnly = [FleetTables.Restarts, FleetTables.Jobs],
+        SharedOnly = [FleetTables.Restarts, FleetTables.Jobs, FleetTables.SettingsChanges],
     };
 
     /// <summary>Opens it. One that does not tell its changes at once is not copied.</summary>

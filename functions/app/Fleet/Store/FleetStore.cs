@@ -54,6 +54,7 @@ public sealed class FleetStore
         Jobs = new(store, FleetTables.Jobs);
         Hosts = new(store, FleetTables.Hosts);
         Setups = new(store, FleetTables.Setups);
+        SettingsChanges = new(store, FleetTables.SettingsChanges);
         PrimaryEndpoints = new(store);
         PublishedKeys = new(store, FleetTables.PublishedKeys, key => key.Row.Key, key => key.Target);
         Deliveries = new(store);
@@ -183,6 +184,9 @@ public sealed class FleetStore
 
     /// <summary>The clusters that were set up on joined hosts, by name.</summary>
     public TypedTable<ManagedCluster> Setups { get; }
+
+    /// <summary>The latest change of the settings of each of those clusters, by its name.</summary>
+    public TypedTable<SettingsChange> SettingsChanges { get; }
 
     /// <summary>What was published to Consul, etcd and ProxySQL, with a partition for each target.</summary>
     public KeyedTable<PublishedKey> PublishedKeys { get; }

@@ -88,6 +88,9 @@ public static class FleetTables
     /// <summary>Clusters that were set up by command: partition <see cref="Setups"/>, row the cluster's name.</summary>
     public const string Setups = "setups";
 
+    /// <summary>The latest change of each cluster's settings: partition <see cref="SettingsChanges"/>, row the cluster's name.</summary>
+    public const string SettingsChanges = "settingschanges";
+
     /// <summary>Rolling restarts: partition <see cref="Restarts"/>, row the cluster.</summary>
     public const string Restarts = "restarts";
 

@@ -34,7 +34,9 @@ public static class DurableNames
     public const string RunJob = "RunJob";
     public const string RunJobStep = "RunJobStep";
     public const string RunRestartStep = "RunRestartStep";
+    public const string RunSettingsStep = "RunSettingsStep";
     public const string RunSetupStep = "RunSetupStep";
+    public const string SetServers = "SetServers";
     public const string SetUpCluster = "SetUpCluster";
     public const string SwitchPrimary = "SwitchPrimary";
     public const string UndoFailover = "UndoFailover";

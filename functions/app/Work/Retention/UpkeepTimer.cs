@@ -56,7 +56,8 @@ public sealed class UpkeepTimer(
         await Task.WhenAll(
             ResumeAsync<RollingRestart>(),
             ResumeAsync<Job>(),
-            maySetUp ? ResumeAsync<ManagedCluster>() : Task.CompletedTask
+            maySetUp ? ResumeAsync<ManagedCluster>() : Task.CompletedTask,
+            maySetUp ? ResumeAsync<SettingsChange>() : Task.CompletedTask
         );
 
         Task ResumeAsync<T>()

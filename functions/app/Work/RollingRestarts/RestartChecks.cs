@@ -122,6 +122,16 @@ internal sealed class RestartChecks(
         }
     }
 
+    /// <summary>Why a primary would not start with its current configuration files; null if no reason is known.</summary>
+    /// <exception cref="InstanceUnreachableException">Its agent has not answered.</exception>
+    public async Task<string?> FindStartProblemAsync(InstanceKey key, CancellationToken cancellationToken)
+    {
+        await agents.RefreshAsync(cancellationToken);
+        return engines.For(key).CleanShutdown is { } agent
+            ? RestartRules.CheckConfiguration(key, await agent.CheckStartAsync(key, key, cancellationToken))
+            : null;
+    }
+
     // A heartbeat does not prove that the agent accepts this manager's calls.
     private async Task<string?> CheckAgentAsync(InstanceKey key, CancellationToken cancellationToken)
     {

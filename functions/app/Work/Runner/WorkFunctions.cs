@@ -20,6 +20,11 @@ public sealed class WorkFunctions(IServiceProvider services)
     public static Task SetUpClusterAsync([OrchestrationTrigger] TaskOrchestrationContext context) =>
         DriveAsync(context, DurableNames.RunSetupStep);
 
+    /// <summary>Drives a change of the servers' settings.</summary>
+    [Function(DurableNames.SetServers)]
+    public static Task SetServersAsync([OrchestrationTrigger] TaskOrchestrationContext context) =>
+        DriveAsync(context, DurableNames.RunSettingsStep);
+
     /// <summary>Takes a step of a job, and returns the milliseconds until the next; null after the last.</summary>
     [Function(DurableNames.RunJobStep)]
     public Task<long?> RunJobStepAsync(
@@ -43,6 +48,14 @@ public sealed class WorkFunctions(IServiceProvider services)
         [DurableClient] DurableTaskClient client,
         FunctionContext context
     ) => StepAsync<ManagedCluster>(ticket, client, context.CancellationToken);
+
+    /// <summary>Takes a step of a change of settings, and returns the milliseconds until the next; null after the last.</summary>
+    [Function(DurableNames.RunSettingsStep)]
+    public Task<long?> RunSettingsStepAsync(
+        [ActivityTrigger] WorkTicket ticket,
+        [DurableClient] DurableTaskClient client,
+        FunctionContext context
+    ) => StepAsync<SettingsChange>(ticket, client, context.CancellationToken);
 
     private static Task DriveAsync(TaskOrchestrationContext context, string activity)
     {

@@ -14,7 +14,7 @@ internal sealed class ClusterSteps(
     Naming naming,
     TopologyOperations operations,
     RestartChecks restarts,
-    RestartRequests restartRequests,
+    WorkRestart restart,
     SetupInspection inspection,
     TopologyReader topologies,
     FleetReader reader,
@@ -25,9 +25,9 @@ internal sealed class ClusterSteps(
         await members.ProbeAsync(attempt.Cluster.Hosts, attempt.Cancellation)
         ?? throw OperationException.Refused($"{attempt.Cluster.Name} is no longer monitored.");
 
-    public async Task OperateAsync(SetupAttempt attempt, string kind, InstanceKey key)
+    public async Task OperateAsync(SetupAttempt attempt, string kind, InstanceKey key, InstanceKey? target = null)
     {
-        var request = await operations.RequestAsync(kind, key, target: null, "", arguments: null, attempt.Cancellation);
+        var request = await operations.RequestAsync(kind, key, target, "", arguments: null, attempt.Cancellation);
         var record = await operations.RunAsync(request, attempt.Caller, attempt.Cancellation);
         if (record.Errors.Count > 0)
         {
@@ -72,50 +72,17 @@ internal sealed class ClusterSteps(
         }
     }
 
-    public async Task EnableGtidAsync(SetupAttempt attempt)
-    {
-        var topology = await ProbeAsync(attempt);
-        foreach (
-            var member in topology.Members.Values.Where(member => member.Snapshot.Replication is { UsesGtid: false })
-        )
-        {
-            await OperateAsync(attempt, "enable-gtid", member.Key);
-        }
-    }
-
     /// <returns>The progress of the rolling restart; null once it has succeeded.</returns>
     public async Task<string?> RestartAsync(SetupAttempt attempt)
     {
         var clusterId = (await ProbeAsync(attempt)).ClusterId;
-        switch (await store.Restarts.FindAsync(clusterId, attempt.Cancellation))
-        {
-            case { State: RestartState.Running } running:
-                var step = running.Steps[running.Completed];
-                return $"{step.Action} {step.Instance}. {running.Message}".TrimEnd();
-            case { } ended when ended.Uid == attempt.Uid:
-                return ended.State == RestartState.Succeeded
-                    ? null
-                    : throw OperationException.Refused(
-                        $"The rolling restart did not complete. {ended.Message}".TrimEnd()
-                    );
-        }
-
-        RollingRestart plan;
-        try
-        {
-            plan = await restarts.PlanAsync(clusterId, attempt.Caller.Actor, attempt.Cancellation) with
-            {
-                Uid = attempt.Uid,
-            };
-        }
-        catch (OperationException exception)
-        {
-            // The cluster has just been discovered, and its agents have just restarted.
-            throw SetupAttempt.NotYet(exception.Message);
-        }
-
-        await restartRequests.StartAsync(plan, attempt.Caller.Client, attempt.Cancellation);
-        return "The rolling restart has started.";
+        return await restart.RunAsync(
+            attempt.Uid,
+            clusterId,
+            () => restarts.PlanAsync(clusterId, attempt.Caller.Actor, attempt.Cancellation),
+            attempt.Caller,
+            attempt.Cancellation
+        );
     }
 
     public async Task SetDurabilityAsync(SetupAttempt attempt)

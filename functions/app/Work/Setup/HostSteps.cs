@@ -13,6 +13,8 @@ internal sealed class HostSteps(
     SetupAgents agents,
     ManagedMembers members,
     ClusterSteps clusters,
+    HostSurvey survey,
+    HostNames hostNames,
     HostJoining joining,
     RebuildPlanning planning,
     Instances instances,
@@ -26,13 +28,13 @@ internal sealed class HostSteps(
         if (cluster.Run.Steps.Any(step => step.Kind == SetupTaskKind.Copy && step.Host == attempt.Step.Host))
         {
             var primary = await members.FindPrimaryAsync(cluster, attempt.Cancellation);
-            var survey = await agents.AskAsync(primary, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation);
+            var answer = await agents.AskAsync(primary, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation);
             request = SetupAgents.WithAccounts(
                 SetupStep.SetupAwaitCopy,
                 cluster,
                 ClusterAccounts.Decrypt(cluster.Accounts, enrollment.Authority.Secrets)!
             );
-            request.Shared = survey.Shared
+            request.Shared = answer.Shared
                 ?? throw SetupAttempt.NotYet($"The settings of {primary.Name} cannot be read.");
             request.Confirmed = cluster.Run.IsConfirmed;
         }
@@ -43,19 +45,22 @@ internal sealed class HostSteps(
 
     public async Task ConfigureAsync(SetupAttempt attempt)
     {
-        var answers = await Task.WhenAll(
-            attempt.Hosts.Select(host =>
-                agents.AskAsync(host, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation)
-            )
-        );
+        var answers = await survey.AskAsync(attempt.Hosts, attempt.Cancellation);
+        var sourceNames = await survey.FindSourceNamesAsync(answers, attempt.Cancellation);
+
+        // Until a replica is repointed, discovery would take its source's address for another server.
+        foreach (var (address, name) in sourceNames)
+        {
+            await hostNames.RememberAsync(address, name, attempt.Cancellation);
+        }
+
         var request = new SetupRequest
         {
             Step = SetupStep.SetupConfigure,
             Installs = attempt.Cluster.Installed.Contains(attempt.Step.Host),
-            Restarts = HostSurvey.RestartsFirst(
-                answers[attempt.Hosts.ToList().FindIndex(host => host.Name == attempt.Step.Host)]
-            ),
-            KeepsName = HostSurvey.KeepsNames(answers),
+            Restarts = HostSurvey.RestartsFirst(answers[attempt.Step.Host]),
+            KeepsName = HostSurvey.KeepsNames(answers.Values),
+            SourceNames = { sourceNames },
         };
         await agents.ChangeAsync(attempt.Host, request, attempt.Cancellation);
     }
@@ -151,10 +156,10 @@ internal sealed class HostSteps(
             return;
         }
 
-        var survey = await agents.AskAsync(attempt.Host, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation);
-        var request = new SetupRequest { Step = SetupStep.SetupDropSlot, Slot = survey.Slot };
+        var answer = await agents.AskAsync(attempt.Host, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation);
+        var request = new SetupRequest { Step = SetupStep.SetupDropSlot, Slot = answer.Slot };
         if (
-            survey.Slot.Length > 0
+            answer.Slot.Length > 0
             && await agents.AskAsync(source, request, attempt.Cancellation) is { Problems: [var problem, ..] }
         )
         {

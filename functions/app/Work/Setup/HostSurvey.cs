@@ -2,19 +2,23 @@ using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Work;
 
 /// <summary>Asks the hosts of a plan what they run, and refuses the plan if they cannot form a cluster.</summary>
-internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, Ham4DbOptions options)
+internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, INameService names, Ham4DbOptions options)
 {
     public static string Changes(SetupAnswer answer) =>
         answer.Changes.Count == 0
             ? "its running settings stay as they are"
             : string.Join(", ", answer.Changes.Select(AgentFailures.Clean));
 
-    /// <summary>A rolling restart needs a replica that could be promoted, so one without a binary log cannot wait for it.</summary>
-    public static bool RestartsFirst(SetupAnswer answer) => answer.IsReplica && answer.Changes.Contains("log_bin=ON");
+    /// <summary>A rolling restart needs a replica that could be promoted, so one that could not cannot wait for it.</summary>
+    /// <remarks>An older agent does not say so itself.</remarks>
+    public static bool RestartsFirst(SetupAnswer answer) =>
+        answer.RestartsFirst
+        || (answer.IsReplica && answer.Changes.Any(change => change is "log_bin=ON" or "log_slave_updates=ON"));
 
     /// <summary>Whether commits may wait for standbys by their present names, which must then stay.</summary>
     public static bool KeepsNames(IEnumerable<SetupAnswer> answers) =>
@@ -92,6 +96,32 @@ internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, Ham4DbOpt
                 )
             );
     }
+
+    /// <summary>Asks hosts that are known to be usable.</summary>
+    /// <exception cref="InstanceUnreachableException">An agent has not answered.</exception>
+    public async Task<Dictionary<string, SetupAnswer>> AskAsync(
+        IEnumerable<JoinedHost> hosts,
+        CancellationToken cancellationToken
+    )
+    {
+        var asked = hosts.ToDictionary(
+            host => host.Name,
+            host => agents.AskAsync(host, new() { Step = SetupStep.SetupSurvey }, cancellationToken)
+        );
+        return asked.Keys.Zip(await Task.WhenAll(asked.Values)).ToDictionary();
+    }
+
+    /// <inheritdoc cref="SourceNames.FindAsync"/>
+    public Task<Dictionary<string, string>> FindSourceNamesAsync(
+        Dictionary<string, SetupAnswer> answers,
+        CancellationToken cancellationToken
+    ) =>
+        SourceNames.FindAsync(
+            names,
+            [.. answers.Keys],
+            answers.Values.SelectMany(answer => answer.Sources),
+            cancellationToken
+        );
 
     private string? WhyUnusable(string name, string cluster) =>
         options.Stored.FindHost(name) switch

@@ -14,12 +14,17 @@ internal sealed partial class OwnedDatabases(
     FleetStore store
 )
 {
+    public const string NameRule =
+        "A database's name has up to 30 lowercase letters, digits and '_', begins with a letter, and is no system name.";
+
     [GeneratedRegex(
         @"^(?!ham4db_(manager|agent|replica)_|(mysql|sys|information_schema|performance_schema|template[01])\z)[a-z][a-z0-9_]{0,29}\z",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000
     )]
     private static partial Regex NamePattern { get; }
+
+    public static bool IsName(string database) => NamePattern.IsMatch(database);
 
     /// <summary>A repetition returns the same password, and leaves the account as it is.</summary>
     /// <exception cref="OperationException">It was not created.</exception>
@@ -29,11 +34,9 @@ internal sealed partial class OwnedDatabases(
         CancellationToken cancellationToken
     )
     {
-        if (!NamePattern.IsMatch(database))
+        if (!IsName(database))
         {
-            throw OperationException.Invalid(
-                "A database's name has up to 30 lowercase letters, digits and '_', begins with a letter, and is no system name."
-            );
+            throw OperationException.Invalid(NameRule);
         }
 
         var cluster = (await enrollment.ReadSharedAsync(cancellationToken)).FindCluster(name)

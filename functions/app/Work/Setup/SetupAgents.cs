@@ -26,6 +26,13 @@ internal sealed class SetupAgents(AgentClient client, AgentDirectory directory)
     )
     {
         var answer = await client.SetUpAsync(AddressOf(host), request, ChangeTimeout, cancellationToken);
+        if (request.Step >= SetupStep.SetupPreviewSettings && answer.Revision == 0)
+        {
+            throw OperationException.Refused(
+                $"The agent of {host.Name} is too old for this. Upgrade ham4db-agent there."
+            );
+        }
+
         return answer.Problems is [var problem, ..]
             ? throw OperationException.Refused(Describe(host, problem))
             : answer;
@@ -41,14 +48,7 @@ internal sealed class SetupAgents(AgentClient client, AgentDirectory directory)
     public static string Describe(JoinedHost host, string problem) => $"{host.Name}: {AgentFailures.Clean(problem)}";
 
     public static SetupRequest WithAccounts(SetupStep step, ManagedCluster cluster, ClusterAccounts accounts) =>
-        new()
-        {
-            Step = step,
-            RequiresTls = cluster.UsesTls,
-            Manager = new() { User = accounts.Manager, Password = accounts.ManagerPassword },
-            Agent = new() { User = accounts.Agent, Password = accounts.AgentPassword },
-            Replica = new() { User = accounts.Replica.User, Password = accounts.Replica.Password },
-        };
+        accounts.ToRequest(step, cluster.UsesTls);
 
     private static AgentAddress AddressOf(JoinedHost host) =>
         new(host.Name, HostJoining.AgentPort, UsesTls: true, IsLive: true);

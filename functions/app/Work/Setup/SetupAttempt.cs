@@ -1,3 +1,4 @@
+using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Work;
@@ -18,10 +19,16 @@ internal sealed class SetupAttempt(WorkStep<ManagedCluster> step, StoredSettings
     public CancellationToken Cancellation => step.Cancellation;
 
     /// <summary>The ID of what this step starts, so that a repetition starts nothing new.</summary>
-    public string Uid { get; } = $"{step.Work.Run.Uid[..^2]}{step.Work.Run.Completed % 256:x2}";
+    public string Uid { get; } = WorkRestart.UidOf(step.Work.Run.Uid, step.Work.Run.Completed);
 
     /// <summary>An exception that makes the step wait for a limited time.</summary>
     public static OperationException NotYet(string message) => new(OperationError.Conflict, message);
+
+    /// <summary>Whether a step that has thrown this may succeed if it waits.</summary>
+    public static bool MayPass(Exception exception) =>
+        exception
+            is InstanceUnreachableException
+                or OperationException { Error: OperationError.Conflict or OperationError.Unreachable };
 
     /// <inheritdoc cref="WorkStep{T}.SaveAsync"/>
     public Task SaveAsync(Func<ManagedCluster, ManagedCluster> change) => step.SaveAsync(change);

@@ -1,5 +1,3 @@
-using Ham4Db.Core.Ports;
-
 namespace Ham4Db.Functions.Work;
 
 /// <summary>Attempts the current step of a change of the setup, and records the outcome.</summary>
@@ -8,6 +6,7 @@ internal sealed class SetupDriver(
     AccountSteps accounts,
     HostSteps hosts,
     ClusterSteps clusters,
+    AdoptionSteps adoption,
     Audit audit,
     TimeProvider time
 ) : IWorkDriver<ManagedCluster>
@@ -32,7 +31,7 @@ internal sealed class SetupDriver(
             await attempt.SaveAsync(Complete);
         }
         catch (Exception exception)
-            when (MayPass(exception) && time.GetUtcNow() - attempt.Cluster.Run.StepStartedAt < Patience)
+            when (SetupAttempt.MayPass(exception) && time.GetUtcNow() - attempt.Cluster.Run.StepStartedAt < Patience)
         {
             await attempt.SaveRunAsync(run => Touch(run, exception.Message));
             return Pause;
@@ -54,11 +53,6 @@ internal sealed class SetupDriver(
         await enrollment.ReadAsync(attempt.Cancellation);
         return TimeSpan.Zero;
     }
-
-    private static bool MayPass(Exception exception) =>
-        exception
-            is InstanceUnreachableException
-                or OperationException { Error: OperationError.Conflict or OperationError.Unreachable };
 
     /// <returns>What a long step is doing; null once the step is done.</returns>
     private async Task<string?> RunAsync(SetupAttempt attempt)
@@ -83,7 +77,8 @@ internal sealed class SetupDriver(
                 SetupTaskKind.Leave => hosts.LeaveAsync(attempt),
                 SetupTaskKind.Discover => clusters.DiscoverAsync(attempt),
                 SetupTaskKind.Open => clusters.OpenAsync(attempt),
-                SetupTaskKind.EnableGtid => clusters.EnableGtidAsync(attempt),
+                SetupTaskKind.EnableGtid when attempt.Step.Host.Length > 0 => adoption.EnableGtidModeAsync(attempt),
+                SetupTaskKind.EnableGtid => adoption.AlignReplicasAsync(attempt),
                 SetupTaskKind.Durability => clusters.SetDurabilityAsync(attempt),
                 SetupTaskKind.Verify => clusters.VerifyAsync(attempt),
                 _ => Task.CompletedTask,

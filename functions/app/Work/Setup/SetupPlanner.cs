@@ -271,7 +271,7 @@ internal sealed partial class SetupPlanner(
         if (copies.Count > 0 && primary is { HoldsData: true })
         {
             plan.Notes.Add(
-                "Memory sizes, plugins and other tuning are not copied. Give every server the primary's own settings."
+                $"Memory sizes, plugins and other tuning in the primary's own files are not copied. Give them to every server with 'ham4db set {plan.Name} NAME=VALUE'."
             );
         }
 
@@ -313,16 +313,16 @@ internal sealed partial class SetupPlanner(
             return;
         }
 
-        // Passwords go only to the names of joined hosts, so the managers could not tell who any other source is.
-        plan.Refusals.AddRange(
-            plan.Hosts.Where(host =>
-                    answers[host].Sources.Count > 0
-                    && !answers[host].Sources.Intersect(plan.Hosts, StringComparer.OrdinalIgnoreCase).Any()
-                )
-                .Select(host =>
-                    $"{host} replicates from {AgentFailures.Clean(answers[host].Sources[0])}, but the primary has joined as {primary}. Change the replica's source to that name, or let the primary join with --address {AgentFailures.Clean(answers[host].Sources[0])} --replace."
-                )
-        );
+        var obstacles = new AdoptionObstacles(answers, primary);
+        var sourceNames = await survey.FindSourceNamesAsync(answers, cancellationToken);
+        var administrators = options.AdministratorAccounts.Concat(ClusterAccounts.PrivilegedNames);
+        plan.Refusals.AddRange(obstacles.Find(administrators, plan.Hosts.Concat(sourceNames.Keys)));
+        plan.Refusals.AddRange(plan.Existing?.DataLoss is null ? obstacles.FindDiverged() : []);
+        plan.Notes.AddRange(obstacles.FindDifferences());
+        if (answers.Values.Any(answer => answer is { ServerUuid.Length: > 0, GtidStage: not GtidStage.On }))
+        {
+            plan.Add(SetupTaskKind.EnableGtid, "Enable GTIDs on every server, without a restart.", primary);
+        }
 
         // A new store does not know what 'ham4db create' has done.
         plan.Installed.AddRange(plan.Hosts.Where(host => answers[host].IsInstalled).Except(plan.Installed).ToList());
@@ -346,11 +346,12 @@ internal sealed partial class SetupPlanner(
 
         plan.UpdateAgents(plan.Hosts);
         plan.Add(SetupTaskKind.Discover, $"Monitor the cluster as {plan.Name}.");
-        if (options.Stored.FindHost(primary)!.Product == "mariadb")
-        {
-            plan.Add(SetupTaskKind.EnableGtid, "Let every replica use GTIDs.");
-        }
-
+        plan.Add(
+            SetupTaskKind.EnableGtid,
+            options.Stored.FindHost(primary)!.Product == "postgresql"
+                ? "Let at least two standbys stream directly from the primary."
+                : "Let every replica be read-only and use GTIDs, and at least two replicate directly from the primary."
+        );
         if (answers.Values.Any(answer => answer.NeedsRestart))
         {
             plan.Add(

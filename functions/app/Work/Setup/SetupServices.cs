@@ -20,5 +20,10 @@ internal static class SetupServices
             .AddSingleton<SetupRequests>()
             .AddSingleton<AccountSteps>()
             .AddSingleton<HostSteps>()
-            .AddSingleton<ClusterSteps>();
+            .AddSingleton<ClusterSteps>()
+            .AddSingleton<AdoptionSteps>()
+            .AddSingleton<HostChoices>()
+            .AddSingleton<SettingsPlanner>()
+            .AddSingleton<SettingsRequests>()
+            .AddSingleton<SettingsSteps>();
 }

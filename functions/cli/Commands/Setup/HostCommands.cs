@@ -88,7 +88,7 @@ internal static class HostCommands
 
     private static Command Remove(CliEnvironment environment)
     {
-        var host = TextArgument.Create("host", "Its name, without a port.");
+        var host = TextArgument.Create("host", "Its name.");
         var router = new Option<bool>("--router")
         {
             Description = "Remove only the router on a host that runs a server or a manager too.",
@@ -100,7 +100,9 @@ internal static class HostCommands
             [host, router],
             async (run, cancellationToken) =>
             {
-                var name = run.Parsed.GetRequiredValue(host).ToLowerInvariant();
+                var given = run.Parsed.GetRequiredValue(host).ToLowerInvariant();
+                var listed = await TryListAsync(run, cancellationToken);
+                var name = listed.FirstOrDefault(known => given == $"{known.Name}:{known.Port}")?.Name ?? given;
                 var cluster = run.Parsed.GetValue(router) ? null : await FindClusterAsync(run, name, cancellationToken);
                 var change = new SetupChange(run, cluster ?? "", SetupAction.Remove, [name]);
                 if (cluster is null || !await IsMonitoredAsync(run, cluster, cancellationToken))

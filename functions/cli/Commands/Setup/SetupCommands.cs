@@ -4,6 +4,7 @@ using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Records;
+using Ham4Db.Functions.Work;
 
 namespace Ham4Db.Cli.Commands.Setup;
 
@@ -69,8 +70,14 @@ internal static class SetupCommands
             return null;
         }
 
+        return (await FindNameAsync(run, cluster, cancellationToken), joined.Name);
+    }
+
+    /// <summary>The name of a cluster's setup, for any name by which Ham4Db knows the cluster.</summary>
+    public static async Task<string> FindNameAsync(CommandRun run, string cluster, CancellationToken cancellationToken)
+    {
         var found = await run.Api.GetAsync(ApiClient.Path("v2", "clusters", cluster), cancellationToken);
-        return (found.Json.GetProperty("cluster").GetProperty("alias").GetString()!, joined.Name);
+        return found.Json.GetProperty("cluster").GetProperty("alias").GetString() is [_, ..] alias ? alias : cluster;
     }
 
     private static Command Establish(
@@ -105,6 +112,11 @@ internal static class SetupCommands
             async (run, cancellationToken) =>
             {
                 var cluster = run.Parsed.GetRequiredValue(name);
+                if (run.Parsed.GetValue(database) is { } named && !OwnedDatabases.IsName(named))
+                {
+                    throw new CliException(ExitCodes.Usage, OwnedDatabases.NameRule);
+                }
+
                 var change = new SetupChange(
                     run,
                     cluster,

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Ham4Db.Cli.Client;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Functions.Api;
@@ -14,6 +15,8 @@ internal static class ShareCommand
 
     // It holds the store's address from before the manager is stopped until the manager uses that address.
     private const string PendingFile = "/etc/ham4db/share.pending";
+
+    private static readonly TimeSpan ProbePatience = TimeSpan.FromSeconds(30);
 
     public static Command Create(CliEnvironment environment)
     {
@@ -40,6 +43,7 @@ internal static class ShareCommand
                 File.Delete(PendingFile);
                 await SystemSetup.StartAsync(ManagerInstallation.Unit, restarts: false);
                 await ManagerInstallation.AwaitReadyAsync(authority, cancellationToken);
+                await AwaitProbesAsync(api, environment.Time.GetUtcNow(), cancellationToken);
                 var token = (
                     await api.PostAsync(HostCommands.TokenPath, """{"isForManager":true}""", cancellationToken)
                 ).Read<JoinTokenView>();
@@ -50,6 +54,26 @@ internal static class ShareCommand
             }
         );
         return command;
+    }
+
+    // The restarted manager waits for the claims of its former process to expire, and the next command would report that.
+    private static async Task AwaitProbesAsync(
+        ApiClient api,
+        DateTimeOffset restartedAt,
+        CancellationToken cancellationToken
+    )
+    {
+        var waited = Stopwatch.StartNew();
+        while (waited.Elapsed < ProbePatience)
+        {
+            var clusters = await api.GetAsync(ApiClient.Path("v2", "clusters"), cancellationToken);
+            if (clusters.Read<List<ProbedCluster>>().TrueForAll(known => known.ProbedAt > restartedAt))
+            {
+                return;
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(500), cancellationToken);
+        }
     }
 
     private static async Task MoveAsync(
@@ -127,4 +151,6 @@ internal static class ShareCommand
             new("runuser", arguments) { WorkingDirectory = "/", Environment = { ["HAM4DB_STORE"] = address } }
         );
     }
+
+    private sealed record ProbedCluster(DateTimeOffset? ProbedAt);
 }

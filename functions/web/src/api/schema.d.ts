@@ -496,6 +496,8 @@ export interface components {
             isProtected: boolean;
             /** @description What it lacks, in the order of the conditions. What is unknown counts as lacking. */
             lacks: components["schemas"]["ProtectionLack"][];
+            /** @description It was protected when its primary failed just now, and lacks only what that failure explains. */
+            isFailingOver?: boolean;
         };
         /** @description Rules of analysis and planning that are in force for a cluster. */
         ClusterRules: {
@@ -2981,6 +2983,37 @@ export interface components {
             /** @description No commit waits for it. */
             neverAcknowledge?: boolean;
         };
+        /** @description A change of the settings of a cluster's servers. */
+        ServerSettingsBody: {
+            /** @description The new values by name. */
+            set?: null | {
+                [key: string]: string;
+            };
+            /** @description The settings that return to each server's own value. */
+            unset?: null | string[];
+            /** @description PostgreSQL: the lines to add to pg_hba.conf. */
+            addRules?: null | string[];
+            /** @description PostgreSQL: the lines to remove, as they were added. */
+            removeRules?: null | string[];
+        };
+        /** @description What has been chosen for every server of a cluster. */
+        ServerSettingsView: {
+            /** @description The settings, by name. */
+            settings: components["schemas"]["ServerSettingView"][];
+            /** @description PostgreSQL: the lines that precede the own ones of each pg_hba.conf. */
+            accessRules: string[];
+            /** @description The hosts that have missed a change. The next change updates them. */
+            outdated: string[];
+        };
+        /** @description A chosen setting. */
+        ServerSettingView: {
+            /** @description Its name. */
+            name: string;
+            /** @description Its value, as it was given. */
+            value: string;
+            /** @description The hosts whose servers still run with another value. */
+            awaitsRestartOn: string[];
+        };
         /**
          * @description What the words of a server about itself come to.
          * @enum {string}
@@ -3001,6 +3034,19 @@ export interface components {
         SettingsBody: {
             /** @description Automatic recoveries are switched off everywhere. */
             areRecoveriesDisabled: null | boolean;
+        };
+        /** @description The plan or progress of a change of settings. */
+        SettingsChangeView: {
+            /** @description Its state. */
+            state: components["schemas"]["SetupState"];
+            /** @description What changes, a line each. */
+            differences: string[];
+            /** @description Its steps; none if every server has these settings. */
+            steps: string[];
+            /** @description The number of steps that have ended. */
+            completed: number;
+            /** @description What it waits for, or how it has failed. */
+            message: string;
         };
         /** @description Settings that hold everywhere. */
         SettingsView: {

@@ -26,6 +26,7 @@ export const work = {
   'work.orchestration.DiscoverLater': 'Discovery',
   'work.orchestration.AutoRebuild': 'Automatic rebuild',
   'work.orchestration.RebuildInstance': 'Rebuild',
+  'work.orchestration.SetServers': 'Change of settings',
   'work.orchestration.SetUpCluster': 'Setup',
   'managers.title': 'Managers',
   'managers.manager': 'Manager',

@@ -28,6 +28,7 @@ export const workZhCN: Record<keyof typeof work, string> = {
   'work.orchestration.DiscoverLater': '发现',
   'work.orchestration.AutoRebuild': '自动重建',
   'work.orchestration.RebuildInstance': '重建',
+  'work.orchestration.SetServers': '参数变更',
   'work.orchestration.SetUpCluster': '集群部署',
   'managers.title': '管理进程',
   'managers.manager': '管理进程',

@@ -126,7 +126,7 @@ public enum SetupTaskKind
     /// <summary>Makes a server a replica with a copy of the data.</summary>
     Copy,
 
-    /// <summary>Switches MariaDB replicas to GTIDs.</summary>
+    /// <summary>With a host, enables GTIDs on that MySQL primary and its replicas. Without, aligns the replicas.</summary>
     EnableGtid,
 
     /// <summary>Runs a rolling restart.</summary>
