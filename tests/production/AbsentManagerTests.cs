@@ -57,7 +57,7 @@ public sealed class AbsentManagerTests(Supplies supplies)
             var primary = await shop.FindPrimaryAsync();
             await ControlManagersAsync(lab, "stop");
             Assert.Equal("f", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
-            await lab.RunAsync(primary, "systemctl stop ham4db-agent && systemctl restart postgresql@15-main");
+            await lab.RunAsync(primary, "systemctl stop ham4db-agent && systemctl restart postgresql@17-main");
             await lab.UntilAsync(primary, "pg_isready");
             Assert.Equal("t", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
             await lab.RunAsync(primary, "systemctl start ham4db-agent");
@@ -67,7 +67,7 @@ public sealed class AbsentManagerTests(Supplies supplies)
         await shop.SurviveAsync("restart of the primary beside its agent", async () =>
         {
             var primary = await shop.FindPrimaryAsync();
-            await lab.RunAsync(primary, "systemctl restart postgresql@15-main");
+            await lab.RunAsync(primary, "systemctl restart postgresql@17-main");
             await lab.UntilAsync(primary, "pg_isready");
             Assert.Equal("f", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
         });

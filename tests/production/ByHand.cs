@@ -32,23 +32,18 @@ internal static class ByHand
 
     private const string PostgreSqlSettings = """
         cd /
-        echo "listen_addresses = '*'" >/etc/postgresql/15/main/conf.d/own.conf
-        printf 'host all all all scram-sha-256\nhost replication replication all scram-sha-256\n' >>/etc/postgresql/15/main/pg_hba.conf
+        echo "listen_addresses = '*'" >/etc/postgresql/17/main/conf.d/own.conf
+        printf 'host all all all scram-sha-256\nhost replication replication all scram-sha-256\n' >>/etc/postgresql/17/main/pg_hba.conf
         """;
 
     private const string PostgreSqlPrimary = $"""
         {PostgreSqlSettings}
-        systemctl restart postgresql@15-main
+        systemctl restart postgresql@17-main
         runuser -u postgres -- psql -q -c "CREATE ROLE replication LOGIN REPLICATION PASSWORD 'secret'" -c "CREATE ROLE shop LOGIN PASSWORD '{Password}'" -c 'CREATE DATABASE shop OWNER shop'
         """;
 
-    private const string PostgreSqlStandby = $"""
-        {PostgreSqlSettings}
-        systemctl stop postgresql@15-main
-        rm -r /var/lib/postgresql/15/main
-        runuser -u postgres -- pg_basebackup -d 'host=db1 user=replication password=secret' -D /var/lib/postgresql/15/main -R -c fast -C -S own_$HOSTNAME
-        systemctl start postgresql@15-main
-        """;
+    private const string Accounts =
+        $"CREATE USER replication IDENTIFIED BY 'secret'; GRANT REPLICATION SLAVE ON *.* TO replication; CREATE DATABASE shop; CREATE USER shop IDENTIFIED BY '{Password}'; GRANT ALL ON shop.* TO shop";
 
     private static readonly string[] Servers = ["db1", "db2", "db3"];
 
@@ -57,8 +52,21 @@ internal static class ByHand
         await lab.RunAsync("db1", lab.IsPostgreSql ? PostgreSqlPrimary : MySqlServer(lab, "db1"));
         await Task.WhenAll(
             Servers[1..]
-                .Select(host => lab.RunAsync(host, lab.IsPostgreSql ? PostgreSqlStandby : MySqlServer(lab, host)))
+                .Select(host =>
+                    lab.RunAsync(host, lab.IsPostgreSql ? PostgreSqlStandby("db1") : MySqlServer(lab, host))
+                )
         );
+    }
+
+    /// <summary>
+    /// Each server follows the one before it, by its address and by file positions. The logs have statements, the replicas
+    /// are writable, and the last one logs nothing and listens only on its own host.
+    /// </summary>
+    public static async Task ChainAsync(Lab lab)
+    {
+        await lab.RunAsync("db1", lab.IsPostgreSql ? PostgreSqlPrimary : CarelessServer(lab, 1));
+        await lab.RunAsync("db2", lab.IsPostgreSql ? PostgreSqlStandby("10.0.0.11") : CarelessServer(lab, 2));
+        await lab.RunAsync("db3", lab.IsPostgreSql ? PostgreSqlStandby("10.0.0.12") : CarelessServer(lab, 3));
     }
 
     /// <summary>Lets a replica reach the same source under another name.</summary>
@@ -78,7 +86,7 @@ internal static class ByHand
         var prefix = lab.IsPostgreSql ? "PostgreSQL" : "MySQL";
         var account = lab.IsPostgreSql ? "postgres" : "mysql";
         var database = lab.IsPostgreSql
-            ? """ "Engine": "postgresql", "DataFolder": "/var/lib/postgresql/15/main", "ManagerUser": "postgres", "ReplicationUser": "replication" """
+            ? """ "Engine": "postgresql", "DataFolder": "/var/lib/postgresql/17/main", "ManagerUser": "postgres", "ReplicationUser": "replication" """
             : """ "Engine": "mariadb", "DataFolder": "/var/lib/mysql" """;
         await lab.QueryAsync(
             "db1",
@@ -124,6 +132,31 @@ internal static class ByHand
     /// <summary>Runs the CLI with the token of the manual setup.</summary>
     public static string Cli(string arguments) => $"HAM4DB_TOKEN={ManagerToken} ham4db {arguments}";
 
+    private static string PostgreSqlStandby(string source) =>
+        $"""
+            {PostgreSqlSettings}
+            systemctl stop postgresql@17-main
+            rm -r /var/lib/postgresql/17/main
+            runuser -u postgres -- pg_basebackup -d 'host={source} user=replication password=secret' -D /var/lib/postgresql/17/main -R -c fast -C -S own_$HOSTNAME
+            systemctl start postgresql@17-main
+            """;
+
+    private static string CarelessServer(Lab lab, int number)
+    {
+        var own = number < 3 ? @"bind_address = 0.0.0.0\nlog_bin = own-bin\nlog_slave_updates = ON" : "";
+        var source = $"10.0.0.1{number - 1}";
+        var follow =
+            lab.Engine == "mariadb"
+                ? $"CHANGE MASTER TO MASTER_HOST='{source}', MASTER_USER='replication', MASTER_PASSWORD='secret', MASTER_USE_GTID=no; START SLAVE"
+                : $"CHANGE REPLICATION SOURCE TO SOURCE_HOST='{source}', SOURCE_USER='replication', SOURCE_PASSWORD='secret', SOURCE_SSL=1; START REPLICA";
+        return $"""
+            printf '[mysqld]\nserver_id = {number}\nbinlog_format = STATEMENT\n{own}\n' >/etc/mysql/{lab.Engine}.conf.d/own.cnf
+            systemctl restart {lab.Engine}
+            mariadb -e "{(number == 1 ? Accounts : follow)}"
+            until mariadb shop -e 'DO 1'; do sleep 0.2; done
+            """;
+    }
+
     // The MariaDB replicas have no binary log and do not use GTIDs.
     private static string MySqlServer(Lab lab, string host)
     {
@@ -133,14 +166,12 @@ internal static class ByHand
         var follow = isMariaDb
             ? "CHANGE MASTER TO MASTER_HOST='db1', MASTER_USER='replication', MASTER_PASSWORD='secret', MASTER_USE_GTID=no; START SLAVE"
             : "CHANGE REPLICATION SOURCE TO SOURCE_HOST='db1', SOURCE_USER='replication', SOURCE_PASSWORD='secret', SOURCE_SSL=1, SOURCE_AUTO_POSITION=1; START REPLICA";
-        var lead =
-            $"CREATE USER replication IDENTIFIED BY 'secret'; GRANT REPLICATION SLAVE ON *.* TO replication; CREATE DATABASE shop; CREATE USER shop IDENTIFIED BY '{Password}'; GRANT ALL ON shop.* TO shop";
         return $"""
             printf '[mysqld]\nserver_id = {host[
                 ^1
             ]}\nreport_host = {host}\nbind_address = 0.0.0.0\n{own}\n' >/etc/mysql/{lab.Engine}.conf.d/own.cnf
             systemctl restart {lab.Engine}
-            mariadb -e "{(host == "db1" ? lead : $"SET GLOBAL read_only = ON; {follow}")}"
+            mariadb -e "{(host == "db1" ? Accounts : $"SET GLOBAL read_only = ON; {follow}")}"
             """;
     }
 }

@@ -3,11 +3,19 @@ using System.Diagnostics;
 namespace Ham4Db.Production.Tests;
 
 /// <summary>Debian hosts with systemd, the packages, and a firewall that opens only the manual's ports.</summary>
-internal sealed class Lab(Supplies supplies, string engine) : IAsyncDisposable
+/// <param name="folder">The directory with the hosts' image.</param>
+/// <param name="engine">The server that runs on the database hosts.</param>
+internal sealed class Lab(string folder, string engine) : IAsyncDisposable
 {
+    /// <summary>On a host, this gives the major version of its PostgreSQL.</summary>
+    public const string PostgreSqlVersion = "$(ls /usr/lib/postgresql)";
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
 
     private readonly List<string> _hosts = [];
+
+    public Lab(Supplies supplies, string engine)
+        : this(supplies.Folder, engine) { }
 
     /// <summary>The last part of each host's address.</summary>
     public static IReadOnlyDictionary<string, int> Numbers { get; } =
@@ -29,9 +37,12 @@ internal sealed class Lab(Supplies supplies, string engine) : IAsyncDisposable
 
     public int Port => IsPostgreSql ? 5432 : 3306;
 
+    /// <summary>MariaDB's client verifies a certificate through the password, which only MariaDB supports.</summary>
+    public string MySqlClient => engine == "mysql" ? "mariadb --skip-ssl-verify-server-cert" : "mariadb";
+
     public IReadOnlyList<string> Hosts => _hosts;
 
-    public string[] Command => [Repository.Path("tests", "production", "hosts.sh"), supplies.Folder];
+    public string[] Command => [Repository.Path("tests", "production", "hosts.sh"), folder];
 
     /// <param name="hosts">Their names say what they are.</param>
     /// <param name="packages">The directory with Ham4Db's packages, as the hosts see it.</param>
@@ -60,6 +71,10 @@ internal sealed class Lab(Supplies supplies, string engine) : IAsyncDisposable
                 ? $"cd /; runuser -u postgres -- psql -Atq -v ON_ERROR_STOP=1 shop <<'END'\n{sql}\nEND"
                 : $"mariadb -NB shop <<'END'\n{sql}\nEND"
         );
+
+    /// <summary>The value that a setting has on a host's server.</summary>
+    public Task<string> ShowAsync(string host, string name) =>
+        QueryAsync(host, IsPostgreSql ? $"SHOW {name}" : $"SELECT @@GLOBAL.{name}");
 
     /// <summary>Repeats commands until they succeed.</summary>
     public async Task UntilAsync(string host, string commands)

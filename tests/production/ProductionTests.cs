@@ -7,14 +7,15 @@ public sealed class ProductionTests(Supplies supplies)
     public async Task The_manual_gives_a_protected_cluster_that_survives_a_switchover_and_a_power_failure()
     {
         await using var lab = new Lab(supplies, "mariadb");
-        using var shop = new Shop(lab);
-        await lab.AddAsync(Manual.Commands.Select(line => line.Host).Distinct());
-        await shop.FollowManualAsync();
-        await shop.StartWritingAsync();
-
-        await shop.SurviveAsync("switchover", () => shop.RunAsync("m2", "ham4db switchover shop --to db2:3306"));
-        await shop.SurviveAsync("power failure", () => FailPrimaryAsync(lab, shop, "off", "on"));
+        await FollowManualAndFailAsync(lab);
         Assert.True(Manual.Commands.Count() <= 12);
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task The_manual_works_on_Debian_12(string engine)
+    {
+        await using var lab = new Lab(await supplies.AddDebian12Async(), engine);
+        await FollowManualAndFailAsync(lab);
     }
 
     [LongFact]
@@ -34,6 +35,26 @@ public sealed class ProductionTests(Supplies supplies)
         Assert.EndsWith("Protected.", last, StringComparison.Ordinal);
         await shop.StartWritingAsync();
         await FollowUnderWritesAsync(lab, shop, commands.Skip(setup.Count));
+        Assert.Equal("2", await lab.QueryAsync(await shop.FindPrimaryAsync(), "SELECT COUNT(*) FROM notes"));
+    }
+
+    [LongFact]
+    public async Task The_tutorial_works_on_PostgreSQL()
+    {
+        await using var lab = new Lab(supplies, "postgresql");
+        using var shop = new Shop(lab);
+        await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
+        foreach (
+            var (host, command) in Manual
+                .CommandsOf("getting-started.md", "tutorial")
+                .TakeWhile(line => line.Host != "app")
+        )
+        {
+            await shop.RunAsync(host, command);
+        }
+
+        await shop.StartWritingAsync();
+        await FollowUnderWritesAsync(lab, shop, Manual.CommandsOf("getting-started.md", "tutorial postgresql"));
         Assert.Equal("2", await lab.QueryAsync(await shop.FindPrimaryAsync(), "SELECT COUNT(*) FROM notes"));
     }
 
@@ -102,12 +123,25 @@ public sealed class ProductionTests(Supplies supplies)
 
         // Each client gives up after a second, and leaves its commit behind.
         var insert =
-            $"timeout 1 mariadb -h 10.0.0.11 -u shop -p{shop.Password} shop -e \"INSERT INTO orders VALUES ($id)\"";
+            $"timeout 1 {lab.MySqlClient} -h 10.0.0.11 -u shop -p{shop.Password} shop -e \"INSERT INTO orders VALUES ($id)\"";
         var clients = lab.ControlAsync("client", $"for id in $(seq 300); do {insert} 2>&1 & sleep 0.2; done");
         await shop.SurviveAsync("power failure of both replicas", () => FailReplicasAsync(lab, shop));
 
         Assert.Contains("Too many connections", await clients, StringComparison.Ordinal);
         Assert.Equal("30", await lab.QueryAsync("db1", "SELECT @@max_connections"));
+    }
+
+    private static async Task FollowManualAndFailAsync(Lab lab)
+    {
+        using var shop = new Shop(lab) { WaitsForever = true };
+        await lab.AddAsync(Manual.Commands.Select(line => line.Host).Distinct());
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+
+        await shop.RunAsync("m3", $"ham4db set shop {(lab.IsPostgreSql ? "geqo_effort" : "lock_wait_timeout")}=7");
+        await shop.SurviveAsync("switchover", () => shop.RunAsync("m2", $"ham4db switchover shop --to db2:{lab.Port}"));
+        await shop.SurviveAsync("power failure", () => FailPrimaryAsync(lab, shop, "off", "on"));
+        Assert.Equal("7", await lab.ShowAsync("db2", lab.IsPostgreSql ? "geqo_effort" : "lock_wait_timeout"));
     }
 
     // Like a reader, it lets the cluster become healthy after each command.
@@ -146,6 +180,7 @@ public sealed class ProductionTests(Supplies supplies)
         var primary = await shop.FindPrimaryAsync();
         await lab.ControlAsync(fault, primary);
         await shop.UntilWrittenAsync(DateTimeOffset.UtcNow);
+        await lab.RunAsync("m1", "{ ham4db status shop || true; } | { ! grep -A 9 'Not protected'; }");
         await lab.ControlAsync(repair, primary);
     }
 
@@ -172,7 +207,10 @@ public sealed class ProductionTests(Supplies supplies)
     private static Task<string[]> AssertRunInUnitsAsync(Lab lab, Shop shop) =>
         Task.WhenAll(
             shop.Servers.Select(server =>
-                lab.RunAsync(server, $"systemctl is-active {(lab.IsPostgreSql ? "postgresql@15-main" : "mariadb")}")
+                lab.RunAsync(
+                    server,
+                    $"systemctl is-active {(lab.IsPostgreSql ? $"postgresql@{Lab.PostgreSqlVersion}-main" : "mariadb")}"
+                )
             )
         );
 

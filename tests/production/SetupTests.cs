@@ -63,7 +63,7 @@ public sealed class SetupTests(Supplies supplies)
         await lab.RunAsync(
             "db3",
             lab.IsPostgreSql
-                ? "echo 'host all own all md5' >>/etc/postgresql/15/main/pg_hba.conf"
+                ? "echo 'host all own all md5' >>/etc/postgresql/17/main/pg_hba.conf"
                 : "printf '[mysqld]\\nmax_connections = 300\\n' >/etc/mysql/conf.d/own.cnf"
         );
         await AssertRefusedAsync("m1", Create, "db3 holds data", unchanged: "db1");
@@ -75,7 +75,7 @@ public sealed class SetupTests(Supplies supplies)
         );
         await lab.RunAsync(
             "db1",
-            lab.IsPostgreSql ? "tail -n 1 /etc/postgresql/15/main/pg_hba.conf | grep -x 'host all own all md5'" : ":"
+            lab.IsPostgreSql ? "tail -n 1 /etc/postgresql/17/main/pg_hba.conf | grep -x 'host all own all md5'" : ":"
         );
 
         await AssertRefusedAsync("db2", $"{Join} --address db1 --replace", "Another host has joined as db1");
@@ -129,6 +129,21 @@ public sealed class SetupTests(Supplies supplies)
     }
 
     [Theory, LongData("mariadb"), LongData("postgresql"), LongData("mysql")]
+    public async Task A_careless_chain_is_protected_under_writes(string engine)
+    {
+        await (engine == "mysql" ? supplies.AddMySqlAsync() : Task.CompletedTask);
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { Password = ByHand.Password };
+        await lab.AddAsync(Smallest);
+        await ByHand.ChainAsync(lab);
+        await shop.StartWritingAsync(Servers);
+        await JoinAsync(shop);
+
+        await shop.SurviveAsync("protect", () => shop.RunAsync("m1", "ham4db protect shop db1 db2 db3"));
+        await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql"), LongData("mysql")]
     public async Task An_asynchronous_cluster_is_protected_under_writes(string engine)
     {
         await (engine == "mysql" ? supplies.AddMySqlAsync() : Task.CompletedTask);
@@ -145,19 +160,11 @@ public sealed class SetupTests(Supplies supplies)
         await shop.StartWritingAsync(Servers);
         await JoinAsync(shop);
         await lab.RunAsync("db3", ByHand.ChangeSource(lab, "10.0.0.11"));
-        await lab.UntilAsync(
-            "m1",
-            "{ ham4db protect shop db1 db2 db3 --dry-run 2>&1 || true; } | grep 'db3 replicates from 10.0.0.11'"
-        );
-        await lab.RunAsync("db3", ByHand.ChangeSource(lab, "db1"));
+        var refusal = await lab.RefusedAsync("m1", "ham4db protect shop db1 db2 db3 --dry-run");
+        Assert.True(refusal.Contains("'reports'", StringComparison.Ordinal), refusal);
+        await lab.QueryAsync("db1", "DROP USER reports");
 
-        await shop.SurviveAsync("protect", async () =>
-        {
-            var refusal = await lab.RefusedAsync("m1", "ham4db protect shop db1 db2 db3");
-            Assert.True(refusal.Contains("'reports'", StringComparison.Ordinal), refusal);
-            await lab.QueryAsync(await shop.FindPrimaryAsync(), "DROP USER reports");
-            await shop.RunAsync("m1", "ham4db protect shop");
-        });
+        await shop.SurviveAsync("protect", () => shop.RunAsync("m1", "ham4db protect shop db1 db2 db3"));
         await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
 
         if (lab.IsPostgreSql)
@@ -277,7 +284,7 @@ public sealed class SetupTests(Supplies supplies)
         await shop.StartWritingAsync(Servers);
 
         Assert.Equal(
-            "issuer=CN = Example",
+            "issuer=CN=Example",
             await lab.RunAsync("db2", "openssl x509 -noout -issuer -in /etc/ham4db/host/host.pem")
         );
         await shop.SurviveAsync("password rotation", () => shop.RunAsync("m1", "ham4db rotate-passwords shop"));
@@ -287,10 +294,10 @@ public sealed class SetupTests(Supplies supplies)
     [Theory, LongData("mariadb"), LongData("postgresql")]
     public async Task The_released_packages_are_upgraded_under_writes_and_their_cluster_is_protected(string engine)
     {
-        await supplies.AddReleasedAsync();
+        await supplies.AddReleasedAsync(Supplies.ManualRelease);
         await using var lab = new Lab(supplies, engine);
         using var shop = new Shop(lab) { Password = ByHand.Password };
-        await lab.AddAsync(Smallest, "/mnt/released");
+        await lab.AddAsync(Smallest, $"/mnt/{Supplies.ManualRelease}");
         await ByHand.ReplicateAsync(lab);
         await ByHand.ManageAsync(lab);
         await shop.StartWritingAsync(Servers);
@@ -318,6 +325,35 @@ public sealed class SetupTests(Supplies supplies)
             await JoinAsync(shop, joinOptions: "--replace");
             await shop.RunAsync("m1", "ham4db protect shop");
         });
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_cluster_of_the_latest_release_is_upgraded_under_writes(string engine)
+    {
+        await supplies.AddReleasedAsync(Supplies.LatestRelease);
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab);
+        await lab.AddAsync([.. Smallest, "lb1"], $"/mnt/{Supplies.LatestRelease}");
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+
+        await shop.SurviveAsync("upgrade of the manager", () => lab.InstallAsync("m1"));
+        Assert.Contains(
+            "too old",
+            await lab.RefusedAsync("m1", "ham4db set shop max_connections=400"),
+            StringComparison.Ordinal
+        );
+        foreach (var host in lab.Hosts.Except(["m1"]))
+        {
+            await shop.SurviveAsync($"upgrade of {host}", () => lab.InstallAsync(host));
+        }
+
+        await shop.SurviveAsync("upgrade steps", async () =>
+        {
+            await shop.RunAsync("m1", "ham4db protect shop");
+            await shop.RunAsync("lb1", Manual.Commands.Single(line => line.Host == "lb1").Command);
+        });
+        await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
     }
 
     // db2 uses everything that it has on the primary, db3.

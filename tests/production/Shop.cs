@@ -14,6 +14,9 @@ internal sealed partial class Shop(Lab lab) : IDisposable
 
     public List<string> Servers { get; } = ["db1", "db2", "db3"];
 
+    /// <summary>The application sets no timeouts, like most. It then cannot survive the loss of its router.</summary>
+    public bool WaitsForever { get; init; }
+
     /// <summary>The password of the account shop.</summary>
     public string Password
     {
@@ -71,9 +74,10 @@ internal sealed partial class Shop(Lab lab) : IDisposable
     {
         var port = addresses.Length == 0 ? 5000 : lab.Port;
         var targets = string.Join(' ', addresses.DefaultIfEmpty("10.0.0.31"));
+        var (connectSeconds, insertSeconds) = WaitsForever ? (0, 0) : (3, 15);
         var client = lab.IsPostgreSql
-            ? $"psql -Atq postgresql://shop:{Password}@$address:{port}/shop?connect_timeout=3 -c"
-            : $"mariadb --connect-timeout=3 -h $address -P {port} -u shop -p{Password} shop -e";
+            ? $"psql -Atq postgresql://shop:{Password}@$address:{port}/shop?connect_timeout={connectSeconds} -c"
+            : $"{lab.MySqlClient} --connect-timeout={connectSeconds} -h $address -P {port} -u shop -p{Password} shop -e";
         await lab.ControlAsync(
             "client",
             $"for address in {targets}; do {client} 'CREATE TABLE IF NOT EXISTS orders (id BIGINT PRIMARY KEY)' && exit; done; exit 1"
@@ -82,7 +86,7 @@ internal sealed partial class Shop(Lab lab) : IDisposable
             while sleep 0.1; do
               id=$(date +%s%3N)
               for address in {targets}; do
-                timeout 15 {client} "INSERT INTO orders VALUES ($id)" 2>/dev/null && echo $id && break
+                timeout {insertSeconds} {client} "INSERT INTO orders VALUES ($id)" 2>/dev/null && echo $id && break
               done
             done
             """;

@@ -9,10 +9,18 @@ namespace Ham4Db.Production.Tests;
 /// <summary>The packages and the Debian image that all hosts use. HAM4DB_PACKAGES names packages that are built already.</summary>
 public sealed class Supplies : IAsyncLifetime
 {
-    private const string ReleasedCommit = "8da15655";
+    /// <summary>The last release without the setup commands.</summary>
+    public const string ManualRelease = "8da15655";
+
+    /// <summary>The latest release.</summary>
+    public const string LatestRelease = "13bd719f";
+
+    private const string Applications =
+        "python3-django python3-mysqldb python3-psycopg mediawiki php-cli php-mysql php-pgsql";
 
     private readonly TemporaryFolder _work = new();
 
+    /// <summary>The directory of the hosts with Debian 13.</summary>
     public string Folder => _work.Path;
 
     public string Share => Path.Combine(Folder, "share");
@@ -23,33 +31,42 @@ public sealed class Supplies : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var packages = Environment.GetEnvironmentVariable("HAM4DB_PACKAGES") ?? Path.Combine(Folder, "packages");
-        var (archive, release) = await DebianArchive.FindArchiveAsync("The production test", CancellationToken.None);
-        var optional = LongMatrix.IsWanted ? "postgresql python3 curl" : "";
-        var names = Lab.Numbers.Select(host => $"10.0.0.{host.Value} {host.Key}");
-        await File.WriteAllLinesAsync(Path.Combine(Folder, "names"), names);
         await RunAsync(
             $"""
             [ -d {packages} ] || packaging/build.sh {packages} {Runtime}
             mkdir {Share}
             cp {packages}/*_$(dpkg --print-architecture).deb {Share}
-            tests/production/hosts.sh {Folder} image {archive} {release} mariadb-server mariadb-backup {optional}
             """
         );
+        await AddImageAsync(Folder, "trixie", LongMatrix.IsWanted ? $"postgresql python3 curl {Applications}" : "");
     }
 
-    /// <summary>Puts the packages of the released commit in /mnt/released. They are built from the Git history once.</summary>
-    public Task AddReleasedAsync()
+    /// <returns>The directory of hosts with Debian 12.</returns>
+    public async Task<string> AddDebian12Async()
     {
-        var cache = Path.Combine(ServerBinaries.CacheFolder, $"ham4db-{ReleasedCommit}-packages");
+        var folder = Path.Combine(Folder, "bookworm");
+        if (!Directory.Exists(folder))
+        {
+            await RunAsync($"mkdir {folder}; ln -s {Share} {folder}/share");
+            await AddImageAsync(folder, "bookworm", "postgresql");
+        }
+
+        return folder;
+    }
+
+    /// <summary>Puts the packages of a released commit in /mnt/COMMIT. They are built from the Git history once.</summary>
+    public Task AddReleasedAsync(string commit)
+    {
+        var cache = Path.Combine(ServerBinaries.CacheFolder, $"ham4db-{commit}-packages");
         return RunAsync(
             $"""
             if [ ! -e {cache}/SHA256SUMS ]; then
-              mkdir {Folder}/sources
-              git archive {ReleasedCommit} | tar -x -C {Folder}/sources
-              {Folder}/sources/packaging/build.sh {cache} {Runtime}
+              mkdir {Folder}/{commit}
+              git archive {commit} | tar -x -C {Folder}/{commit}
+              {Folder}/{commit}/packaging/build.sh {cache} {Runtime}
             fi
-            mkdir -p {Share}/released
-            cp {cache}/*.deb {Share}/released
+            mkdir -p {Share}/{commit}
+            cp {cache}/*.deb {Share}/{commit}
             """
         );
     }
@@ -66,6 +83,16 @@ public sealed class Supplies : IAsyncLifetime
     {
         _work.Dispose();
         return ValueTask.CompletedTask;
+    }
+
+    private static async Task AddImageAsync(string folder, string release, string optional)
+    {
+        var (archive, _) = await DebianArchive.FindArchiveAsync("The production test", CancellationToken.None);
+        var names = Lab.Numbers.Select(host => $"10.0.0.{host.Value} {host.Key}");
+        await File.WriteAllLinesAsync(Path.Combine(folder, "names"), names, CancellationToken.None);
+        await RunAsync(
+            $"tests/production/hosts.sh {folder} image {archive} {release} mariadb-server mariadb-backup {optional}"
+        );
     }
 
     private static async Task RunAsync(string script)

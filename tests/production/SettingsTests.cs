@@ -1,0 +1,103 @@
+namespace Ham4Db.Production.Tests;
+
+/// <summary><c>ham4db set</c>, and edits of the servers' own files, under writes.</summary>
+public sealed class SettingsTests(Supplies supplies)
+{
+    private const string Rule = "host shop reports 10.9.0.0/16 scram-sha-256";
+    private const string Hba = "/etc/postgresql/17/main/pg_hba.conf";
+
+    [Theory, LongData("mariadb"), LongData("postgresql"), LongData("mysql")]
+    public async Task Settings_reach_every_present_and_future_member_or_none(string engine)
+    {
+        await (engine == "mysql" ? supplies.AddMySqlAsync() : Task.CompletedTask);
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { WaitsForever = true };
+        await lab.AddAsync(["m1", "lb1", "db4", .. shop.Servers]);
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+        var (online, offline) = lab.IsPostgreSql
+            ? ("geqo_effort", "max_connections")
+            : ("lock_wait_timeout", "back_log");
+        var original = await lab.ShowAsync("db1", online);
+
+        await RefuseAsync(lab, lab.IsPostgreSql ? "fsync=off" : "sync_binlog=0", "Protection depends");
+        await RefuseAsync(lab, $"{online}=soon", "refuses the value");
+        await RefuseAsync(lab, "max_conections=7", "max_conections");
+        await shop.RunAsync("m1", $"ham4db set shop {online}=7 --dry-run");
+        await AssertEverywhereAsync(shop, lab, online, original);
+
+        await shop.SurviveAsync("restarts", () => shop.RunAsync("m1", $"ham4db set shop {online}=7 {offline}=222"));
+        await AssertEverywhereAsync(shop, lab, offline, "222");
+        await shop.SurviveAsync("rollback", () =>
+            RefuseAsync(
+                lab,
+                lab.IsPostgreSql ? "shared_preload_libraries=missing" : "thread_handling=missing",
+                "The former settings are back"
+            )
+        );
+        Assert.Equal(
+            new[] { $"{online}=7", $"{offline}=222" }.Order(StringComparer.Ordinal),
+            (await shop.RunAsync("m1", "ham4db set shop")).Split('\n')
+        );
+
+        await (lab.IsPostgreSql ? ChangeAccessRulesAsync(lab, shop) : Task.CompletedTask);
+        await shop.SurviveAsync("new replica", async () =>
+        {
+            await shop.RunAsync("db4", "ham4db-agent join m1:3000 --token TOKEN");
+            await shop.RunAsync("m1", "ham4db replica add db4 --cluster shop");
+            await shop.RunAsync("lb1", Manual.Commands.Single(line => line.Host == "lb1").Command);
+            shop.Servers.Add("db4");
+        });
+        await AssertEverywhereAsync(shop, lab, online, "7");
+        await AssertEverywhereAsync(shop, lab, offline, "222");
+
+        await shop.SurviveAsync("unset", () => shop.RunAsync("m1", $"ham4db set shop --unset {online}"));
+        await AssertEverywhereAsync(shop, lab, online, original);
+        await (lab.IsPostgreSql ? LowerLimitAsync(lab, shop) : EditFileAsync(lab, shop));
+    }
+
+    private static async Task RefuseAsync(Lab lab, string arguments, string reason)
+    {
+        var output = await lab.RefusedAsync("m1", $"ham4db set shop {arguments}");
+        Assert.True(output.Contains(reason, StringComparison.Ordinal), output);
+    }
+
+    private static async Task AssertEverywhereAsync(Shop shop, Lab lab, string name, string value) =>
+        Assert.All(await Task.WhenAll(shop.Servers.Select(server => lab.ShowAsync(server, name))), shown =>
+            Assert.Equal(value, shown)
+        );
+
+    private static async Task ChangeAccessRulesAsync(Lab lab, Shop shop)
+    {
+        await lab.RunAsync(await shop.FindPrimaryAsync(), $"echo '{Rule}' >>{Hba}");
+        await lab.UntilAsync("m1", $"{{ ham4db check shop || true; }} | tr -s '\\n ' ' ' | grep 'pg_hba.conf lacks'");
+        await RefuseAsync(lab, "--add-rule 'host all all all guess'", "refuses the access rules");
+
+        await shop.RunAsync("m1", $"ham4db set shop --add-rule '{Rule}'");
+
+        Assert.DoesNotContain(
+            "lock applications out",
+            await shop.RunAsync("m1", "ham4db check shop"),
+            StringComparison.Ordinal
+        );
+        await Task.WhenAll(shop.Servers.Select(server => lab.RunAsync(server, $"grep -x '{Rule}' {Hba}")));
+    }
+
+    private static async Task LowerLimitAsync(Lab lab, Shop shop)
+    {
+        await shop.SurviveAsync("lower limit", () => shop.RunAsync("m1", "ham4db set shop max_connections=150"));
+        await AssertEverywhereAsync(shop, lab, "max_connections", "150");
+    }
+
+    // The last server has inherited this setting from the primary.
+    private static async Task EditFileAsync(Lab lab, Shop shop)
+    {
+        await shop.SurviveAsync("edited file", () =>
+            lab.RunAsync(
+                "db4",
+                $"printf '[mysqld]\\nmax_connections = 333\\n' >/etc/mysql/{lab.Engine}.conf.d/60-own.cnf; systemctl restart {lab.Engine}"
+            )
+        );
+        Assert.Equal("333", await lab.ShowAsync("db4", "max_connections"));
+    }
+}
