@@ -39,7 +39,12 @@ internal sealed class DelayLine : IAsyncDisposable
     {
         foreach (var (due, frame) in _frames.GetConsumingEnumerable())
         {
-            Thread.Sleep((int)Math.Max(0, Math.Ceiling((due - RunClock.Now).TotalMilliseconds)));
+            // Even a sleep of zero gives up the processor, so that a busy machine would carry one frame per time slice.
+            if ((int)Math.Ceiling((due - RunClock.Now).TotalMilliseconds) is > 0 and var wait)
+            {
+                Thread.Sleep(wait);
+            }
+
             to.Send(frame);
         }
     }

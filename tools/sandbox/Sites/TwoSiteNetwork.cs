@@ -56,7 +56,8 @@ public sealed class TwoSiteNetwork : IAsyncDisposable
 
     private async Task SeparateAsync(int near, TimeSpan delay, CancellationToken cancellationToken)
     {
-        await TopologyNetwork.IpAsync($"link add {FarBridge} up type bridge", cancellationToken);
+        // With ARP, this bridge would answer for the manager's host, and packets would reach it without the delay.
+        await TopologyNetwork.IpAsync($"link add {FarBridge} up arp off type bridge", cancellationToken);
         for (var index = near; index < Hosts.Count; index++)
         {
             await Network.MoveAsync(index, FarBridge, cancellationToken);
