@@ -61,6 +61,7 @@ internal sealed class MariaDbBackup(
         );
         await File.WriteAllTextAsync(Path.Combine(folder, PositionFiles[0]), position, cancellationToken);
         await _events.DisableAsync(folder, progress, cancellationToken);
+        UpgradeMarker.Write(folder, options.DataFolder);
     }
 
     // The server started without binary logs.
