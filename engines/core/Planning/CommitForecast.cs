@@ -17,6 +17,43 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
     /// <summary>The forecast for a candidate; null if its commits would not wait for replicas.</summary>
     internal static CommitForecast? Of(CandidateAssessment candidate)
     {
+        var forecast = OfPresentRoles(candidate);
+        return FindEnlisted(candidate, forecast) is [_, ..] enlisted
+            ? new(
+                forecast!.Needed,
+                forecast.Needed,
+                CommitOutcome.Acknowledged,
+                $"Commits on {candidate.Key} would be blocked, so the failover makes {string.Join(" and ", enlisted)} acknowledge them."
+            )
+            : forecast;
+    }
+
+    /// <summary>The asynchronous replicas that a failover turns into acknowledgers, because its commits would be blocked otherwise.</summary>
+    internal static List<InstanceKey> FindEnlisted(CandidateAssessment candidate) =>
+        FindEnlisted(candidate, OfPresentRoles(candidate));
+
+    private static List<InstanceKey> FindEnlisted(CandidateAssessment candidate, CommitForecast? forecast)
+    {
+        if (forecast is not { Outcome: CommitOutcome.Blocked } || candidate.Context.Kind != RecoveryKind.DeadPrimary)
+        {
+            return [];
+        }
+
+        var missing = forecast.Needed - forecast.Available;
+        var able = candidate
+            .Followers.Where(member =>
+                member
+                    is { IsLastCheckValid: true, Snapshot: { SemiSync.IsAvailable: true, Replication.DelaySeconds: 0 } }
+            )
+            .Where(member => member.MayAcknowledge(candidate.Member) && !WouldAcknowledge(member, candidate))
+            .Select(member => member.Key)
+            .Order()
+            .ToList();
+        return able.Count >= missing ? able[..missing] : [];
+    }
+
+    private static CommitForecast? OfPresentRoles(CandidateAssessment candidate)
+    {
         var (context, key, settings) = (candidate.Context, candidate.Key, candidate.Member.Snapshot.SemiSync);
         if (FixedNamesOf(candidate.Member.Snapshot) is { Count: > 0 } list && !settings.SkipsStandbys)
         {

@@ -204,8 +204,10 @@ static class PlanSteps
         new(stage, PlanStepKind.Detach, key, source, $"Detach {key} from {source}: it is left behind.");
 
     /// <summary>Replicas that are delayed on purpose move last, so that they delay no other step.</summary>
-    static IEnumerable<PlanStep> Repoints(CandidateAssessment candidate, int stage) =>
-        candidate
+    static IEnumerable<PlanStep> Repoints(CandidateAssessment candidate, int stage)
+    {
+        var enlisted = CommitForecast.FindEnlisted(candidate);
+        return candidate
             .Followers.Select(m =>
                 (
                     Member: m,
@@ -214,7 +216,16 @@ static class PlanSteps
             )
             .OrderBy(m => m.IsPostponed)
             .ThenBy(m => m.Member.Key)
-            .Select(m => Repoint(candidate, m.IsPostponed ? stage + 1 : stage, m.Member));
+            .Select(m => Repoint(candidate, m.IsPostponed ? stage + 1 : stage, m.Member))
+            .Select(step => enlisted.Contains(step.Target) ? Enlist(step) : step);
+    }
+
+    static PlanStep Enlist(PlanStep repoint) =>
+        repoint with
+        {
+            Acknowledges = true,
+            Description = $"{repoint.Description} Make it acknowledge commits.",
+        };
 
     static PlanStep Repoint(CandidateAssessment candidate, int stage, ClusterMember replica)
     {

@@ -180,6 +180,32 @@ public sealed class ReconciliationTests
         CommitOutcome expected
     ) => Assert.Equal(expected, PlanFailover(SemiSynchronous(replicas, shortfall)).Commits!.Outcome);
 
+    [Theory]
+    [InlineData(ShortfallPolicy.Block, 0, CommitOutcome.Acknowledged, true)]
+    [InlineData(ShortfallPolicy.Block, 3600, CommitOutcome.Blocked, null)]
+    [InlineData(ShortfallPolicy.Degrade, 0, CommitOutcome.Degraded, null)]
+    public void A_failover_enlists_an_asynchronous_replica_only_if_that_unblocks_commits(
+        ShortfallPolicy shortfall,
+        int delaySeconds,
+        CommitOutcome expected,
+        bool? acknowledges
+    )
+    {
+        var fleet = SemiSynchronous(replicas: 2, shortfall)
+            .Snapshot([3], s =>
+                s with
+                {
+                    SemiSync = s.SemiSync with { IsAvailable = true, ReplicaEnabled = false, ReplicaActive = false },
+                }
+            )
+            .Replication([3], r => r with { DelaySeconds = delaySeconds });
+
+        var plan = PlanFailover(fleet);
+
+        Assert.Equal((fleet[2].Key, expected), (plan.Candidate, plan.Commits!.Outcome));
+        Assert.Equal(acknowledges, Assert.Single(plan.Steps, step => step.Kind == PlanStepKind.Repoint).Acknowledges);
+    }
+
     [Fact]
     public void The_plan_does_not_count_a_clone_or_a_replica_that_cannot_log_in()
     {
