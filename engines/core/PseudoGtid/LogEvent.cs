@@ -6,6 +6,7 @@ namespace Ham4Db.Core.PseudoGtid;
 /// <param name="At">Where it begins.</param>
 /// <param name="EndPosition">
 /// Where the next one begins, in bytes; in a relay log this counts in the source's binary log and says nothing of the relay log.
+/// MariaDB from 11.4 on shows 0 inside a transaction, so page through a log with <see cref="LogReader"/>.
 /// </param>
 /// <param name="Type">Type, such as <c>Query</c> or <c>Write_rows</c>.</param>
 /// <param name="Info">What it says.</param>

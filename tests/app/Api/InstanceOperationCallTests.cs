@@ -154,6 +154,22 @@ public sealed class InstanceOperationCallTests
     }
 
     [Fact]
+    public async Task An_errant_transaction_is_found_behind_many_events_without_an_end_position()
+    {
+        const int Earlier = 12_000;
+        await using var host = await ApiHost.StartAsync();
+        var replica = host.Fleet[(await host.AddClusterAsync("db"))[2]];
+        await MakeErrantAsync(host, replica);
+        var rows = Enumerable.Range(5, Earlier).Select(at => new LogEvent(new("", at), 0, "Annotate_rows", ""));
+        var errant = replica.Events.Skip(1).Select(e => e with { At = new("", e.At.Position + Earlier) });
+        replica.Events = [replica.Events[0], .. rows, .. errant];
+
+        var report = (await host.GetAsync("/api/v2/instances/db3:3306/errant")).Raw;
+
+        Assert.Single(report.GetProperty("transactions").EnumerateArray());
+    }
+
+    [Fact]
     public async Task An_instance_is_fenced_by_a_post_and_a_dry_run_changes_nothing()
     {
         await using var host = await ApiHost.StartAsync();

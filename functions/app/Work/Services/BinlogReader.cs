@@ -40,30 +40,23 @@ internal sealed class BinlogReader(EngineRegistry engines)
         var files = await LocateAsync(session, search, cancellationToken);
         List<BinlogTransaction> found = [];
         var left = MostEvents;
-        foreach (var file in files)
+        var log = new LogReader(new SessionLog(session, LogKind.Binary), ChunkSize);
+        foreach (var file in files.TakeWhile(_ => HasRoom()))
         {
             var decoder = new BinlogDecoder(file);
-            long position = 0;
-            while (left > 0 && found.Count < MostTransactions)
+            await foreach (var read in log.InFileAsync(new BinlogCoordinates(file, 0), cancellationToken))
             {
-                var events = await session.Binlog.ReadLogEventsAsync(
-                    LogKind.Binary,
-                    new BinlogCoordinates(file, position),
-                    Math.Min(ChunkSize, left),
-                    cancellationToken
-                );
-                left -= events.Count;
-                Take(events.Select(decoder.Add));
-                if (events.Count < ChunkSize || events[^1].EndPosition <= events[^1].At.Position)
+                left--;
+                Take(decoder.Add(read));
+                if (!HasRoom())
                 {
                     break;
                 }
-                position = events[^1].EndPosition;
             }
 
-            if (left > 0)
+            if (HasRoom())
             {
-                Take([decoder.End()]);
+                Take(decoder.End());
             }
         }
 
@@ -72,10 +65,17 @@ internal sealed class BinlogReader(EngineRegistry engines)
             : left <= 0 ? $"Reading ended after {MostEvents} events; there may be more."
             : found.Count == 0 ? $"The binary logs of {key} no longer contain these transactions."
             : "";
-        return new FoundTransactions(files, [.. found.Take(MostTransactions)], note);
+        return new FoundTransactions(files, found, note);
 
-        void Take(IEnumerable<BinlogTransaction?> ended) =>
-            found.AddRange(ended.OfType<BinlogTransaction>().Where(t => search.IsWanted(t.Gtid)));
+        bool HasRoom() => left > 0 && found.Count < MostTransactions;
+
+        void Take(BinlogTransaction? ended)
+        {
+            if (ended is not null && search.IsWanted(ended.Gtid))
+            {
+                found.Add(ended);
+            }
+        }
     }
 
     private static async Task<IReadOnlyList<string>> LocateAsync(
