@@ -20,6 +20,9 @@ public sealed record RowWrite(
     string? IfMatch = null
 )
 {
+    /// <summary>How much of the write must survive the store's server.</summary>
+    public RowReplication Replication { get; init; }
+
     /// <summary>A write whose content is a value, serialized as <see cref="StoreJson"/> does.</summary>
     /// <param name="kind">Any kind but <see cref="WriteKind.Delete"/>.</param>
     /// <param name="partitionKey">Partition of the row.</param>

@@ -7,4 +7,8 @@ namespace Ham4Db.Storage;
 /// <param name="message">What is wrong, in words for the person who runs the service.</param>
 /// <param name="innerException">The error underneath.</param>
 public sealed class StoreUnavailableException(string message, Exception? innerException = null)
-    : Exception(message, innerException);
+    : Exception(message, innerException)
+{
+    /// <summary>The store's server refuses connections, so it has stopped and is not merely slow.</summary>
+    public bool IsRefused { get; init; }
+}

@@ -1,4 +1,5 @@
 using Ham4Db.Agent.Protocol;
+using Ham4Db.Engines.Shared.Joining;
 
 namespace Ham4Db.Agent.Joining;
 
@@ -53,7 +54,14 @@ internal sealed class MySqlAccounts(bool isMariaDb, Version version, MySqlPasswo
         [
             $"CREATE USER IF NOT EXISTS '{request.Owner.User}'@'%' {hash.Identify(request.Owner.Password)}",
             $"GRANT ALL ON `{request.Database.Replace("_", @"\_", StringComparison.Ordinal)}`.* TO '{request.Owner.User}'@'%'",
+            .. GrantUnloggedWrites(request),
         ];
+
+    // The managers keep their heartbeats out of the binary log. An application must not be able to do that.
+    private IEnumerable<string> GrantUnloggedWrites(SetupRequest request) =>
+        request.Database == SharedStoreDatabase.Name
+            ? [$"GRANT {(isMariaDb ? "BINLOG ADMIN" : "SESSION_VARIABLES_ADMIN")} ON *.* TO '{request.Owner.User}'@'%'"]
+            : [];
 
     // MySQL's clone plugin logs in to the donor with the agent's account.
     private string AgentOf(SetupRequest request) => $"'{request.Agent.User}'@'{(isMariaDb ? "localhost" : "%")}'";

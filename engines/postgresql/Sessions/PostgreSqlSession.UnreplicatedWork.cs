@@ -9,10 +9,10 @@ namespace Ham4Db.Engines.PostgreSql.Sessions;
 /// <content>What a primary has that does not move to its successor.</content>
 internal sealed partial class PostgreSqlSession
 {
-    // The size needs no privilege, but it would wait for an exclusive lock.
+    // The size needs no privilege, but it would wait for an exclusive lock. The managers' store needs none of its unlogged rows.
     private const string UnloggedTables = """
         SELECT format('%I.%s.%I', current_database(), relnamespace::regnamespace, relname) FROM pg_class
-        WHERE CASE WHEN relpersistence <> 'u' OR relkind <> 'r' THEN false
+        WHERE CASE WHEN relpersistence <> 'u' OR relkind <> 'r' OR relname = 'ham4db_unlogged' THEN false
           WHEN oid IN (SELECT relation FROM pg_locks WHERE mode = 'AccessExclusiveLock') THEN true
           ELSE pg_relation_size(oid) > 0 END
         ORDER BY 1

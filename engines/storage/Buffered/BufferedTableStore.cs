@@ -22,8 +22,9 @@ public sealed class BufferedTableStore(ITableStore file, TimeProvider time) : IT
     public bool IsBuffering => _phase.Buffer is not null;
 
     /// <summary>Whether the file's latest write has failed, or one has stalled.</summary>
+    /// <remarks>The writes are sorted, because the order of their hashes would make a simulated round unrepeatable.</remarks>
     public bool IsFailing =>
-        _hasWriteFailed || _pendingSince.Values.Any(since => time.GetElapsedTime(since) > Patience);
+        _hasWriteFailed || _pendingSince.Values.Order().Any(since => time.GetElapsedTime(since) > Patience);
 
     /// <inheritdoc/>
     public bool IsImmediate => true;

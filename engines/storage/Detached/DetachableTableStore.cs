@@ -299,7 +299,8 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         {
             return true;
         }
-        if (!_copy.IsWhole || _time.GetElapsedTime(Volatile.Read(ref _answeredAt)) < Patience)
+        var mayBeSlow = !exception.IsRefused && _time.GetElapsedTime(Volatile.Read(ref _answeredAt)) < Patience;
+        if (!_copy.IsWhole || mayBeSlow)
         {
             return false;
         }

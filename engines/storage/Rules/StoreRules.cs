@@ -52,6 +52,10 @@ internal static class StoreRules
         {
             throw new ArgumentException($"{write.Kind} takes no ETag; Replace and Delete do.", nameof(write));
         }
+        if (write is { Replication: RowReplication.FeedOnly, Kind: not WriteKind.Upsert })
+        {
+            throw new ArgumentException($"{write.Replication} needs an upsert, not {write.Kind}.", nameof(write));
+        }
         if (write.IfMatch is "")
         {
             throw new ArgumentException("An ETag is not empty; null asks for an unconditional write.", nameof(write));

@@ -9,10 +9,10 @@ internal sealed class MySqlDialect : SqlDialect
     // A group of the largest contents, three bytes a character, with its keys and the log of changes.
     private const long NeededPacket = 4 * 1024 * 1024;
 
+    private const MySqlErrorCode PrivilegeMissing = (MySqlErrorCode)1227;
+
     // Longer than the pool keeps an idle session.
     private const int IdleSeconds = 600;
-
-    private static readonly string Rest = $"SET SESSION wait_timeout = {IdleSeconds}";
 
     // What the server's configuration says may be anything.
     private static readonly string Session = $"""
@@ -24,13 +24,30 @@ internal sealed class MySqlDialect : SqlDialect
     public override string ReadOnly => "@@global.read_only";
 
     // The rows are read after the lock was got: the first read without a lock decides what is seen.
-    public override SqlText Begin => new SqlText($"SET SESSION wait_timeout = {LockSeconds}").Then("START TRANSACTION");
+    public override SqlText Begin(bool isLogged) =>
+        new SqlText($"SET SESSION wait_timeout = {LockSeconds}{(isLogged ? "" : ", sql_log_bin = 0")}").Then(
+            "START TRANSACTION"
+        );
 
-    public override SqlText AddCommit(SqlText sql) => sql.Then("COMMIT").Then(Rest);
+    public override SqlText AddCommit(SqlText sql, bool isLogged) => sql.Then("COMMIT").Then(Rest(isLogged));
 
-    public override SqlText Rollback => new SqlText("ROLLBACK").Then(Rest);
+    public override SqlText Rollback(bool isLogged) => new SqlText("ROLLBACK").Then(Rest(isLogged));
 
-    public override string OrReplaceRow => "ON DUPLICATE KEY UPDATE etag = VALUES(etag), json = VALUES(json)";
+    public override string OrReplace(params string[] columns) =>
+        $"ON DUPLICATE KEY UPDATE {string.Join(", ", columns.Select(column => $"{column} = VALUES({column})"))}";
+
+    // A MEMORY table would not do: after a restart, even a replica logs that it was emptied.
+    public override string CreateUnloggedTable =>
+        """
+            CREATE TABLE IF NOT EXISTS ham4db_unlogged (
+                table_name VARCHAR(63) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+                partition_key VARCHAR(512) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+                row_key VARCHAR(512) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+                hidden_etag CHAR(32) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+                later_etag CHAR(32) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+                later_json MEDIUMTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin NOT NULL,
+                PRIMARY KEY (table_name, partition_key, row_key)) ENGINE = InnoDB ROW_FORMAT = DYNAMIC
+            """;
 
     public override string OrLeaveState => "ON DUPLICATE KEY UPDATE id = id";
 
@@ -90,6 +107,27 @@ internal sealed class MySqlDialect : SqlDialect
     public override async Task<bool> IsOneByOneAsync(DbConnection connection) =>
         await IsGaleraAsync((MySqlConnection)connection, CancellationToken.None);
 
+    // In Galera and in a replication group, the other managers may use another server.
+    public override async Task<bool> CanWriteUnloggedAsync(DbConnection connection)
+    {
+        const string Peers = """
+            SHOW VARIABLES WHERE Variable_name IN ('wsrep_on', 'group_replication_group_name') AND Value NOT IN ('', 'OFF');
+            SET SESSION sql_log_bin = 1
+            """;
+        try
+        {
+            var hasPeers = false;
+            await new SqlText(Peers).RunAsync(connection, isOneByOne: false, async peers =>
+                hasPeers = await peers.ReadAsync()
+            );
+            return !hasPeers;
+        }
+        catch (MySqlException e) when (e.ErrorCode == PrivilegeMissing)
+        {
+            return false;
+        }
+    }
+
     public override SqlText FindMark(ServerMark mark) =>
         new SqlText("SELECT 1 FROM DUAL WHERE IS_USED_LOCK(").Value(mark.HeldLock).Add(") IS NOT NULL");
 
@@ -120,6 +158,8 @@ internal sealed class MySqlDialect : SqlDialect
                 or (MySqlErrorCode)1927
                 or (MySqlErrorCode)3032
                 or MySqlErrorCode.UnknownCommand => SqlFault.Server,
+                // The privilege for sql_log_bin was revoked, which the search for a server finds out.
+                PrivilegeMissing => SqlFault.Server,
                 // Another member of a replication group was quicker.
                 (MySqlErrorCode)3101 => SqlFault.Again,
                 >= (MySqlErrorCode)1000 and < (MySqlErrorCode)2000 or >= (MySqlErrorCode)3000 => SqlFault.Statement,
@@ -139,6 +179,10 @@ internal sealed class MySqlDialect : SqlDialect
             MySqlErrorCode.PacketTooLarge => $"its max_allowed_packet is too small: set it to {NeededPacket} or more",
             _ => null,
         };
+
+    // If this statement is interrupted, the store leaves the server, so that no session stays without its log.
+    private static string Rest(bool isLogged) =>
+        $"SET SESSION wait_timeout = {IdleSeconds}{(isLogged ? "" : ", sql_log_bin = 1")}";
 
     private static MySqlConnectionStringBuilder Settings(StoreAddress address, StoreHost host) =>
         new()
@@ -165,7 +209,7 @@ internal sealed class MySqlDialect : SqlDialect
             DefaultCommandTimeout = 0,
             // Sessions keep what Prepare sets.
             ConnectionReset = false,
-            ConnectionIdleTimeout = 60,
+            ConnectionIdleTimeout = SpareSeconds,
             Keepalive = 15,
             AllowLoadLocalInfile = false,
             AutoEnlist = false,

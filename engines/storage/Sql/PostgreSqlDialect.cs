@@ -14,8 +14,8 @@ internal sealed class PostgreSqlDialect : SqlDialect
 
     public override string BeforeRead => $"SELECT {ReadOnly}, {ByIndex}; ";
 
-    // All settings are local, because a pooler gives each transaction another session. The SELECT returns no columns.
-    public override SqlText Begin =>
+    // All settings are local, because a pooler gives each transaction another session. The SELECTs return no columns.
+    public override SqlText Begin(bool isLogged) =>
         new SqlText("BEGIN ISOLATION LEVEL READ COMMITTED")
             .Then($"SET LOCAL lock_timeout = '{LockSeconds}s'")
             .Then($"SET LOCAL idle_in_transaction_session_timeout = '{LockSeconds}s'")
@@ -23,14 +23,30 @@ internal sealed class PostgreSqlDialect : SqlDialect
             .Then("SET LOCAL enable_bitmapscan = off")
             .Then(
                 "SELECT FROM set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true)"
-            );
+            )
+            .Then("SELECT FROM pg_advisory_xact_lock(4821907734550913)");
 
-    public override SqlText AddCommit(SqlText sql) => sql.Then("COMMIT");
+    public override SqlText AddCommit(SqlText sql, bool isLogged) => sql.Then("COMMIT");
 
-    public override SqlText Rollback => new("ROLLBACK");
+    public override SqlText Rollback(bool isLogged) => new("ROLLBACK");
 
-    public override string OrReplaceRow =>
-        "ON CONFLICT (table_name, partition_key, row_key) DO UPDATE SET etag = excluded.etag, json = excluded.json";
+    // A row lock is logged, so the advisory lock excludes other writers. Older versions know only the row lock.
+    public override string StateLock(bool isLogged) => isLogged ? base.StateLock(isLogged) : "";
+
+    public override string OrReplace(params string[] columns) =>
+        $"ON CONFLICT (table_name, partition_key, row_key) DO UPDATE SET {string.Join(", ", columns.Select(column => $"{column} = excluded.{column}"))}";
+
+    // Statistics are logged, and autovacuum would renew them every minute.
+    public override string CreateUnloggedTable =>
+        """
+            BEGIN;
+            SELECT pg_advisory_xact_lock(4821907734550912);
+            CREATE UNLOGGED TABLE IF NOT EXISTS ham4db_unlogged (
+                table_name text COLLATE "C" NOT NULL, partition_key text COLLATE "C" NOT NULL, row_key text COLLATE "C" NOT NULL,
+                hidden_etag text COLLATE "C" NOT NULL, later_etag text COLLATE "C" NOT NULL, later_json text NOT NULL,
+                PRIMARY KEY (table_name, partition_key, row_key)) WITH (autovacuum_analyze_threshold = 1000000);
+            COMMIT;
+            """;
 
     public override string OrLeaveState => "ON CONFLICT (id) DO NOTHING";
 
@@ -116,7 +132,9 @@ internal sealed class PostgreSqlDialect : SqlDialect
                 or "25P03" => SqlFault.Again,
                 PostgresErrorCodes.InvalidCatalogName => SqlFault.NoSchema,
                 PostgresErrorCodes.UndefinedTable => SqlFault.NoTable,
-                PostgresErrorCodes.ReadOnlySqlTransaction => SqlFault.ReadOnly,
+                // A standby refuses to read an unlogged table as an unsupported feature.
+                PostgresErrorCodes.ReadOnlySqlTransaction or PostgresErrorCodes.FeatureNotSupported =>
+                    SqlFault.ReadOnly,
                 // Connections, and a server that starts, stops or ends a session.
                 ['0', '8', ..] or ['5', '7', ..] => SqlFault.Server,
                 _ => SqlFault.Statement,
@@ -158,7 +176,7 @@ internal sealed class PostgreSqlDialect : SqlDialect
             CancellationTimeout = -1,
             // Sessions have no state to reset.
             NoResetOnClose = true,
-            ConnectionIdleLifetime = 60,
+            ConnectionIdleLifetime = SpareSeconds,
             TcpKeepAlive = true,
             Enlist = false,
             ApplicationName = "ham4db",

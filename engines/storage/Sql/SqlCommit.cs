@@ -39,30 +39,18 @@ internal sealed class SqlCommit(SqlDialect dialect, TimeProvider time, Dictionar
         }
     }
 
-    /// <summary>The statements that do it and commit; null where nothing changes.</summary>
-    /// <param name="position">The position of the latest change.</param>
-    /// <param name="oldest">The position of the oldest change that is kept.</param>
-    public SqlText? Sql(long position, long oldest)
+    /// <summary>The statements that change the rows and the change feed; null where nothing changes.</summary>
+    public SqlText? WriteRows(LockedRows locked)
     {
         if (changes.Count == 0)
         {
             return null;
         }
         var sql = new SqlText();
-        var written = rows.Where(row => row.Value is not null).ToList();
-        if (written.Count > 0)
+        if (rows.Values.Any(row => row is not null))
         {
-            sql.Add("INSERT INTO ham4db_row (table_name, partition_key, row_key, etag, json) VALUES ")
-                .Join(written, ", ", row =>
-                    row.Key.AddTo(sql.Add("("))
-                        .Add(", ")
-                        .Value(row.Value!.Value.ETag)
-                        .Add(", ")
-                        .Value(row.Value.Value.Json)
-                        .Add(")")
-                )
-                .Add($" {dialect.OrReplaceRow}")
-                .Then();
+            sql.Add("INSERT INTO ham4db_row (table_name, partition_key, row_key, etag, json) VALUES ");
+            AddValues(sql, key => key.AddTo(sql)).Add($" {dialect.OrReplace("etag", "json")}").Then();
         }
 
         var deleted = rows.Where(row => row.Value is null).Select(row => row.Key).ToList();
@@ -71,16 +59,26 @@ internal sealed class SqlCommit(SqlDialect dialect, TimeProvider time, Dictionar
             dialect.Any(sql.Add("DELETE FROM ham4db_row WHERE "), deleted).Then();
         }
 
-        var next = position;
-        sql.Add("INSERT INTO ham4db_change (position, table_name, partition_key, row_key) VALUES ")
-            .Join(changes, ", ", key => key.AddTo(sql.Add("(").Value(++next).Add(", ")).Add(")"));
-        if (next / TrimEvery != position / TrimEvery)
-        {
-            sql.Then("DELETE FROM ham4db_change WHERE position <= ")
-                .Value(Math.Min(next - Kept, oldest + (4 * TrimEvery)));
-        }
-        return dialect.AddCommit(sql.Then("UPDATE ham4db_state SET position = ").Value(next).Add(" WHERE id = 1"));
+        return AddChanges(sql, locked);
     }
+
+    /// <summary>The statements that put the new contents into <see cref="UnloggedRows"/>; null where nothing changes.</summary>
+    public SqlText? HideRows(LockedRows locked, bool sweeps)
+    {
+        if (changes.Count == 0)
+        {
+            return null;
+        }
+        var sql = sweeps ? new SqlText(UnloggedRows.Sweep).Then() : new SqlText();
+        sql.Add(
+            "INSERT INTO ham4db_unlogged (table_name, partition_key, row_key, hidden_etag, later_etag, later_json) VALUES "
+        );
+        return AddValues(sql, key => key.AddTo(sql).Add(", ").Value(locked.LoggedETags[key]))
+            .Add($" {dialect.OrReplace("hidden_etag", "later_etag", "later_json")}");
+    }
+
+    /// <summary>The statements that only add to the change feed; null where nothing has changed.</summary>
+    public SqlText? TellChanges(LockedRows locked) => changes.Count == 0 ? null : AddChanges(new(), locked);
 
     /// <summary>Tells the calls what came of them; only after the commit.</summary>
     public void Tell()
@@ -96,6 +94,28 @@ internal sealed class SqlCommit(SqlDialect dialect, TimeProvider time, Dictionar
                 call.Applied(etag!);
             }
         }
+    }
+
+    private SqlText AddValues(SqlText sql, Action<SqlKey> addFirstColumns) =>
+        sql.Join(rows.Where(row => row.Value is not null), ", ", row =>
+        {
+            var (etag, json) = row.Value!.Value;
+            sql.Add("(");
+            addFirstColumns(row.Key);
+            sql.Add(", ").Value(etag).Add(", ").Value(json).Add(")");
+        });
+
+    private SqlText AddChanges(SqlText sql, LockedRows locked)
+    {
+        var next = locked.Position;
+        sql.Add("INSERT INTO ham4db_change (position, table_name, partition_key, row_key) VALUES ")
+            .Join(changes, ", ", key => key.AddTo(sql.Add("(").Value(++next).Add(", ")).Add(")"));
+        if (next / TrimEvery != locked.Position / TrimEvery)
+        {
+            sql.Then("DELETE FROM ham4db_change WHERE position <= ")
+                .Value(Math.Min(next - Kept, locked.Oldest + (4 * TrimEvery)));
+        }
+        return sql.Then("UPDATE ham4db_state SET position = ").Value(next).Add(" WHERE id = 1");
     }
 
     private RowConflictException? ConflictOf(string table, EncodedWrite write)

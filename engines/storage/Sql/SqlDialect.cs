@@ -14,6 +14,9 @@ internal abstract class SqlDialect
     /// <summary>How long an attempt to connect takes at most.</summary>
     protected const int ConnectSeconds = 2;
 
+    /// <summary>How long a connection that a burst of reads has opened stays in the pool.</summary>
+    protected const int SpareSeconds = 20;
+
     /// <summary>Whether the server refuses writes: "0" or "off" if it takes them.</summary>
     public abstract string ReadOnly { get; }
 
@@ -21,16 +24,25 @@ internal abstract class SqlDialect
     public virtual string BeforeRead => $"SELECT {ReadOnly}; ";
 
     /// <summary>Begins a transaction that waits for locks, and reads what others committed before it got them.</summary>
-    public abstract SqlText Begin { get; }
+    public abstract SqlText Begin(bool isLogged);
 
     /// <summary>Ends it.</summary>
-    public abstract SqlText AddCommit(SqlText sql);
+    public abstract SqlText AddCommit(SqlText sql, bool isLogged);
 
     /// <summary>Undoes it.</summary>
-    public abstract SqlText Rollback { get; }
+    public abstract SqlText Rollback(bool isLogged);
 
-    /// <summary>What an insert does with a row that is there already.</summary>
-    public abstract string OrReplaceRow { get; }
+    /// <summary>Ends the query of the store's state, so that it excludes other writers.</summary>
+    public virtual string StateLock(bool isLogged) => " FOR UPDATE";
+
+    /// <summary>Makes an insert replace these columns of a row that exists.</summary>
+    public abstract string OrReplace(params string[] columns);
+
+    /// <summary>Creates the table of <see cref="UnloggedRows"/>. It is harmless where it was run before.</summary>
+    public abstract string CreateUnloggedTable { get; }
+
+    /// <summary>Whether this account can write that table without the replication log.</summary>
+    public virtual Task<bool> CanWriteUnloggedAsync(DbConnection connection) => Task.FromResult(true);
 
     /// <summary>What an insert of the state does when another process was quicker.</summary>
     public abstract string OrLeaveState { get; }

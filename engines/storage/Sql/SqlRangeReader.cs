@@ -50,9 +50,9 @@ internal sealed class SqlRangeReader(SqlReader reader, SqlDialect dialect, strin
 
     private SqlText Describe(int limit)
     {
-        var sql = new SqlText("SELECT partition_key, row_key, etag, json FROM ham4db_row WHERE table_name = ").Value(
-            table
-        );
+        var sql = new SqlText(
+            $"SELECT partition_key, row_key, {UnloggedRows.ETag}, {UnloggedRows.Json} FROM {UnloggedRows.Joined} WHERE table_name = "
+        ).Value(table);
         Add("partition_key = ", range.PartitionKey);
         Add("partition_key < ", range.ToPartitionKey);
         Add("row_key < ", range.ToRowKey);

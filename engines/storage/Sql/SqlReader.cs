@@ -35,10 +35,11 @@ internal sealed class SqlReader(SqlServers servers, SqlDialect dialect)
             }
             catch (Exception e) when (!ct.IsCancellationRequested && e is not InvalidDataException)
             {
-                var isLost = dialect.FaultOf(e) is SqlFault.Server or SqlFault.ReadOnly;
+                var fault = dialect.FaultOf(e);
+                var isLost = fault is SqlFault.Server or SqlFault.ReadOnly;
                 if (isLost)
                 {
-                    servers.Leave(server);
+                    servers.Leave(server, fault);
                 }
                 if (!isLost || isSecond)
                 {

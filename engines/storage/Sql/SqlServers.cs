@@ -12,8 +12,6 @@ namespace Ham4Db.Storage;
 /// </summary>
 internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeProvider time) : IAsyncDisposable
 {
-    private const int Readers = 16;
-
     // More changes than can be lost with a server that others replace.
     private const long Leap = 1_000_000;
 
@@ -30,6 +28,7 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     private readonly CancellationTokenSource closing = new();
     private readonly ConcurrentDictionary<StoreHost, Refusal> refusals = [];
     private Task<SqlServer>? current;
+    private Task<bool> hasStopped = Task.FromResult(false);
     private long? lost;
 
     /// <summary>Finds the first server; makes the schema and the tables if they are missing.</summary>
@@ -48,10 +47,12 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     public async Task<SqlServer> CurrentAsync(CancellationToken ct)
     {
         Task<SqlServer> found;
+        Task<bool> stopped;
         lock (gate)
         {
             ObjectDisposedException.ThrowIf(closing.IsCancellationRequested || current is null, typeof(ITableStore));
             found = current;
+            stopped = hasStopped;
         }
 
         if (found.IsCompletedSuccessfully)
@@ -61,7 +62,9 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
         try
         {
             var left = Patience - time.GetElapsedTime(lost!.Value);
-            return await found.WaitAsync(left > LeastPatience ? left : LeastPatience, time, ct);
+            var waiting = found.WaitAsync(left > LeastPatience ? left : LeastPatience, time, ct);
+            var isRefused = await Task.WhenAny(waiting, stopped) == stopped && await stopped;
+            return isRefused ? throw Unavailable(isRefused) : await waiting;
         }
         catch (TimeoutException)
         {
@@ -70,7 +73,7 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     }
 
     /// <summary>Uses a server no more.</summary>
-    public void Leave(SqlServer server)
+    public void Leave(SqlServer server, SqlFault fault)
     {
         lock (gate)
         {
@@ -83,6 +86,10 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
                 return;
             }
             lost = time.GetTimestamp();
+            hasStopped =
+                address.FailsWhenRefused && fault == SqlFault.Server
+                    ? Task.Run(() => StoppedServer.RefusesAsync(server.Host, time))
+                    : Task.FromResult(false);
             current = Task.Run(() => FindAsync(isFirst: false));
         }
 
@@ -180,7 +187,7 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
             var isPlainNext = false;
             try
             {
-                server = new(host, dialect.Connect(way, host, Readers + 2), Readers);
+                server = new(host, dialect.Connect(way, host, SqlServer.MostConnections), time);
                 var objection = await ObjectionAsync(server, way, isFirst);
                 if (objection is null)
                 {
@@ -231,6 +238,7 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     private async Task<string?> ObjectionAsync(SqlServer server, DbConnection connection)
     {
         server.IsOneByOne = await dialect.IsOneByOneAsync(connection);
+        server.WritesUnlogged = await dialect.CanWriteUnloggedAsync(connection);
         await using var command = new SqlText($"SELECT {dialect.ReadOnly}").On(connection);
         return SqlDialect.IsOff(await command.ExecuteScalarAsync())
             ? await dialect.ObjectionAsync(connection, CancellationToken.None)
@@ -269,6 +277,7 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
             );
         }
 
+        await AddUnloggedTableAsync(connection);
         if (lost is null)
         {
             return true;
@@ -277,6 +286,19 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
         await using var command = new SqlText("SELECT position FROM ham4db_state WHERE id = 1").On(connection);
         server.Origin = Convert.ToInt64(await command.ExecuteScalarAsync(), CultureInfo.InvariantCulture);
         return true;
+    }
+
+    // It is no part of the format, because it may be empty or missing without a loss, and older versions ignore it.
+    private async Task AddUnloggedTableAsync(DbConnection connection)
+    {
+        try
+        {
+            await RunAsync(connection, new("SELECT 1 FROM ham4db_unlogged WHERE 1 = 0"));
+        }
+        catch (DbException e) when (dialect.FaultOf(e) == SqlFault.NoTable)
+        {
+            await RunAsync(connection, new(dialect.CreateUnloggedTable));
+        }
     }
 
     private async Task<int> FormatAsync(DbConnection connection)
@@ -298,7 +320,7 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
         await command.ExecuteNonQueryAsync();
     }
 
-    private StoreUnavailableException Unavailable()
+    private StoreUnavailableException Unavailable(bool isRefused = false)
     {
         var known = address
             .Hosts.Select(host =>
@@ -310,7 +332,10 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
                 ? $"The store on {address.Product} at {only.Host} cannot be used: {only.Refusal.Why}."
                 : $"None of the servers of the store on {address.Product} accepts writes. {string.Join(" ", known.Select(answer => $"{answer.Host}: {answer.Refusal.Why}."))}",
             known.Select(answer => answer.Refusal.Error).FirstOrDefault(error => error is not null)
-        );
+        )
+        {
+            IsRefused = isRefused,
+        };
     }
 
     private static bool IsOfTls(Exception? error) =>

@@ -45,7 +45,10 @@ public sealed class SqlTableStore : ITableStore, IChangeFeed, ITableCatalogue, I
             StoreRules.EncodeKey(rowKey, nameof(rowKey))
         );
         return await reader.ReadAsync(
-            dialect.Any(new("SELECT json, etag FROM ham4db_row WHERE "), [key]),
+            dialect.Any(
+                new($"SELECT {UnloggedRows.Json}, {UnloggedRows.ETag} FROM {UnloggedRows.Joined} WHERE "),
+                [key]
+            ),
             async (_, data, _) =>
                 await data.ReadAsync()
                     ? new StoredRow(partitionKey, rowKey, data.GetString(0), data.GetString(1))

@@ -1,10 +1,8 @@
-using System.Data.Common;
-
 namespace Ham4Db.Storage;
 
 /// <summary>
-/// Applies the calls of a <see cref="WriteQueue"/>: it takes the lock of the store's state and reads the rows in one question, and writes and commits in a second. What was
-/// rolled back, or never came to its commit, is done again; of a commit without an answer nobody knows.
+/// Applies the calls of a <see cref="WriteQueue"/> in as few transactions as possible. One that was rolled back, or never
+/// reached its commit, is repeated. The outcome of a commit without an answer is unknown.
 /// </summary>
 internal sealed class SqlWriter : IDisposable
 {
@@ -63,7 +61,7 @@ internal sealed class SqlWriter : IDisposable
     {
         try
         {
-            foreach (var part in Parts(calls))
+            foreach (var part in calls.GroupBy(call => call.Replication).SelectMany(Parts))
             {
                 await ApplyAsync(part);
             }
@@ -76,7 +74,7 @@ internal sealed class SqlWriter : IDisposable
     }
 
     private static IEnumerable<List<(PendingWrite Call, IReadOnlyList<EncodedWrite> Group)>> Parts(
-        List<PendingWrite> calls
+        IEnumerable<PendingWrite> calls
     )
     {
         var part = new List<(PendingWrite, IReadOnlyList<EncodedWrite>)>();
@@ -141,7 +139,7 @@ internal sealed class SqlWriter : IDisposable
             try
             {
                 var commit = await server.UseAsync(
-                    connection => CommitAsync(connection, server.IsOneByOne, part, fence),
+                    connection => new SqlTransaction(dialect, server, connection, time).CommitAsync(part, fence),
                     limit.Token
                 );
                 commit.Tell();
@@ -152,7 +150,7 @@ internal sealed class SqlWriter : IDisposable
                 var fault = dialect.FaultOf(e);
                 if (fault is SqlFault.Server or SqlFault.ReadOnly)
                 {
-                    servers.Leave(server);
+                    servers.Leave(server, fault);
                 }
                 var isUndone = fence.Close() || fault != SqlFault.Server;
                 if (fault == SqlFault.Statement)
@@ -165,77 +163,5 @@ internal sealed class SqlWriter : IDisposable
                 }
             }
         }
-    }
-
-    private async Task<SqlCommit> CommitAsync(
-        DbConnection connection,
-        bool isOneByOne,
-        List<(PendingWrite Call, IReadOnlyList<EncodedWrite> Group)> part,
-        CommitFence fence
-    )
-    {
-        try
-        {
-            var (position, oldest, etags) = await LockAsync(connection, isOneByOne, part);
-            var commit = new SqlCommit(dialect, time, etags);
-            foreach (var (call, group) in part)
-            {
-                commit.Add(call, group);
-            }
-            var sql = commit.Sql(position, oldest) is { } changes && fence.Pass() ? changes : dialect.Rollback;
-            await sql.RunAsync(connection, isOneByOne);
-            return commit;
-        }
-        catch (Exception) when (connection.State == System.Data.ConnectionState.Open)
-        {
-            // The connection is used again.
-            await dialect.Rollback.RunAsync(connection, isOneByOne);
-            throw;
-        }
-    }
-
-    private async Task<(long Position, long Oldest, Dictionary<SqlKey, string> ETags)> LockAsync(
-        DbConnection connection,
-        bool isOneByOne,
-        List<(PendingWrite Call, IReadOnlyList<EncodedWrite> Group)> part
-    )
-    {
-        var sql = dialect
-            .Begin.Then($"SELECT position, {dialect.ReadOnly} FROM ham4db_state WHERE id = 1 FOR UPDATE")
-            .Then("SELECT coalesce(min(position), 0) FROM ham4db_change")
-            .Then("SELECT table_name, partition_key, row_key, etag FROM ham4db_row WHERE ");
-        dialect.Any(
-            sql,
-            [.. part.SelectMany(item => item.Group.Select(write => SqlKey.Of(item.Call.Table, write))).Distinct()]
-        );
-        var (position, oldest) = (0L, 0L);
-        var etags = new Dictionary<SqlKey, string>();
-        await sql.RunAsync(
-            connection,
-            isOneByOne,
-            async state =>
-            {
-                if (!await state.ReadAsync())
-                {
-                    throw new InvalidDataException(
-                        "The store's table ham4db_state has no row: something else removed it."
-                    );
-                }
-                if (!SqlDialect.IsOff(state.GetValue(1)))
-                {
-                    throw new ReadOnlyServerException();
-                }
-                position = state.GetInt64(0);
-            },
-            async first => oldest = await first.ReadAsync() ? first.GetInt64(0) : 0,
-            async rows =>
-            {
-                while (await rows.ReadAsync())
-                {
-                    etags[new(rows.GetString(0), rows.GetString(1), rows.GetString(2))] = rows.GetString(3);
-                }
-            }
-        );
-        return (position, oldest, etags);
     }
 }

@@ -44,6 +44,9 @@ public sealed record StoreAddress
     /// <summary>The servers that have joined the cluster of <see cref="Hosts"/>; null if they are unknown.</summary>
     public Func<IEnumerable<StoreHost>>? FurtherHosts { get; init; }
 
+    /// <summary>Whether calls fail immediately when their server has stopped, instead of waiting for the next one.</summary>
+    public bool FailsWhenRefused { get; init; }
+
     /// <summary>The schema on MySQL and MariaDB, the database on PostgreSQL.</summary>
     public string Schema { get; init; } = DefaultSchema;
 

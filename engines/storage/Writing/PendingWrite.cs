@@ -20,6 +20,12 @@ internal sealed class PendingWrite(
 
     public IReadOnlyList<IReadOnlyList<EncodedWrite>> Groups => groups;
 
+    /// <summary>The most that any of its writes asks for. A deleted row must not come back.</summary>
+    public RowReplication Replication { get; } =
+        groups
+            .SelectMany(group => group)
+            .Min(write => write.Kind == WriteKind.Delete ? RowReplication.Full : write.Source.Replication);
+
     /// <summary>Nothing more of it is applied: a row was not as it has to be, or the caller was told that it failed.</summary>
     public bool IsRefused => conflict is not null || completion.Task.IsCompleted;
 

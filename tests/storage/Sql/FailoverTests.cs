@@ -94,6 +94,68 @@ public sealed class FailoverTests
         Assert.NotNull(await reader.GetAsync(Table, "p", "after", Ct));
     }
 
+    [Theory]
+    [MemberData(nameof(Engines))]
+    public async Task A_primary_that_has_stopped_is_not_waited_for_by_a_manager_with_a_local_copy(string engine)
+    {
+        await using var pair = await StartAsync(engine);
+        await using var store = new SqlTableStore(StoreAddress.Parse(pair.Address) with { FailsWhenRefused = true });
+        await WriteAsync(store, "before");
+
+        pair.Kill();
+        var error = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.GetAsync(Table, "p", "before", Ct));
+
+        Assert.True(error.IsRefused, error.Message);
+    }
+
+    [Theory]
+    [MemberData(nameof(Engines))]
+    public async Task Unlogged_writes_are_read_by_all_and_reach_no_replica(string engine)
+    {
+        await using var pair = await StartAsync(engine);
+        await pair.AllowUnloggedWritesAsync();
+        await using var store = new SqlTableStore(StoreAddress.Parse(pair.Address));
+        await using var other = new SqlTableStore(StoreAddress.Parse(pair.Address));
+        await store.WriteBatchAsync(Table, [Beat("lease", 1), Beat("member", 1), Beat("news", 1), Beat("gone", 1)], Ct);
+        var first = (await other.GetAsync(Table, "p", "lease", Ct))!.ETag;
+        var position = await other.GetPositionAsync(Ct);
+
+        await store.WriteAsync(Table, Beat("lease", 2) with { Kind = WriteKind.Replace, IfMatch = first }, Ct);
+        await store.WriteBatchAsync(Table, [Beat("news", 2), Beat("gone", 2)], Ct);
+        await store.WriteAsync(Table, Beat("member", 2) with { Replication = RowReplication.FeedOnly }, Ct);
+
+        Assert.Equal(["gone 2", "lease 2", "member 2", "news 2"], await ListAsync(other));
+        Assert.Equal(["member"], (await other.ReadAsync(position, 100, Ct))!.Select(change => change.RowKey));
+        await Assert.ThrowsAsync<RowConflictException>(() =>
+            other.WriteAsync(Table, new(WriteKind.Replace, "p", "lease", "9", first), Ct)
+        );
+
+        // These use the sessions of the unlogged writes, and change rows whose hidden versions the replica lacks.
+        await store.WriteAsync(Table, new(WriteKind.Upsert, "p", "news", "3"), Ct);
+        await store.WriteAsync(Table, new(WriteKind.Delete, "p", "gone"), Ct);
+        Assert.Equal(["lease 2", "member 2", "news 3"], await ListAsync(other));
+        await pair.CatchUpAsync();
+        await pair.RetireAsync();
+        await pair.PromoteAsync();
+
+        Assert.Equal(["lease 1", "member 1", "news 3"], await ListAsync(other));
+    }
+
+    [Theory, InlineData("mariadb"), InlineData("mysql")]
+    public async Task An_account_that_may_not_skip_the_log_logs_everything(string engine)
+    {
+        await using var pair = await StartAsync(engine);
+        await using var store = new SqlTableStore(StoreAddress.Parse(pair.Address));
+        await store.WriteAsync(Table, Beat("lease", 1), Ct);
+        await store.WriteAsync(Table, Beat("lease", 2), Ct);
+
+        await pair.CatchUpAsync();
+        await pair.RetireAsync();
+        await pair.PromoteAsync();
+
+        Assert.Equal(["lease 2"], await ListAsync(store));
+    }
+
     // Otherwise reads would hide a store that takes no writes, and no manager would turn to its local copy.
     [Fact]
     public async Task A_primary_whose_commits_stall_is_not_read_either()
@@ -124,6 +186,12 @@ public sealed class FailoverTests
         Assert.Null(await store.ReadAsync(before, 100, Ct));
         Assert.Empty((await store.ReadAsync(now, 100, Ct))!);
     }
+
+    private static RowWrite Beat(string row, int beat) =>
+        new(WriteKind.Upsert, "p", row, $"{beat}") { Replication = RowReplication.None };
+
+    private static async Task<List<string>> ListAsync(SqlTableStore store) =>
+        await store.QueryAsync(Table, new(), Ct).Select(row => $"{row.RowKey} {row.Json}").ToListAsync(Ct);
 
     private static Task<string> WriteAsync(SqlTableStore store, string row) =>
         store.WriteAsync(Table, new(WriteKind.Insert, "p", row, "{}"), Ct);

@@ -6,6 +6,12 @@ public interface IStorePair : IAsyncDisposable
     /// <summary>An address that names the one that follows first.</summary>
     string Address { get; }
 
+    /// <summary>Gives the store's account what it needs to write without the replication log.</summary>
+    Task AllowUnloggedWritesAsync();
+
+    /// <summary>Waits until the second has everything that the first has logged.</summary>
+    Task CatchUpAsync();
+
     void Kill();
 
     void Hang();

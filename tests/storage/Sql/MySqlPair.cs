@@ -19,6 +19,20 @@ internal sealed class MySqlPair(Topology topology) : IStorePair
         return new MySqlPair(topology);
     }
 
+    public Task AllowUnloggedWritesAsync() =>
+        topology.Primary.ExecuteAsync(
+            $"GRANT {(_isMariaDb ? "BINLOG ADMIN" : "SESSION_VARIABLES_ADMIN")} ON *.* TO store@'%'"
+        );
+
+    public async Task CatchUpAsync()
+    {
+        var (position, wait) = _isMariaDb
+            ? ("gtid_binlog_pos", "MASTER_GTID_WAIT")
+            : ("gtid_executed", "WAIT_FOR_EXECUTED_GTID_SET");
+        var logged = await topology.Primary.QueryAsync<string>($"SELECT @@GLOBAL.{position}");
+        Assert.Equal(0, await topology.Servers[1].QueryAsync<int>($"SELECT {wait}('{logged}', 20)"));
+    }
+
     public void Kill() => topology.Primary.Kill();
 
     public void Hang() => topology.Primary.Hang();

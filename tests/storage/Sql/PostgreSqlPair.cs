@@ -17,6 +17,12 @@ internal sealed class PostgreSqlPair(PostgreSqlTopology topology) : IStorePair
         return new PostgreSqlPair(topology);
     }
 
+    // PostgreSQL needs no privilege for an unlogged table.
+    public Task AllowUnloggedWritesAsync() => Task.CompletedTask;
+
+    // The standby is synchronous, and its promotion replays what it has.
+    public Task CatchUpAsync() => Task.CompletedTask;
+
     public void Kill() => topology.Primary.Kill();
 
     public void KillStandby() => topology.Nodes[1].Kill();

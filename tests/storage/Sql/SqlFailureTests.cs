@@ -104,7 +104,8 @@ public abstract class SqlFailureTests(StoreServer server)
         await using var source = dialect.Connect(parsed, parsed.Hosts[0], 1);
         var gone = await source.OpenConnectionAsync(Ct);
         await using var command = dialect
-            .Begin.Then("SELECT position FROM ham4db_state WHERE id = 1 FOR UPDATE")
+            .Begin(isLogged: true)
+            .Then("SELECT position FROM ham4db_state WHERE id = 1 FOR UPDATE")
             .On(gone);
         await command.ExecuteNonQueryAsync(Ct);
         await store.WriteAsync("things", new(WriteKind.Insert, "p", "r", "1"), Ct);

@@ -11,7 +11,7 @@ namespace Ham4Db.Cli.Commands.Setup;
 /// <summary><c>storage share</c>: moves the first manager's store into a database on a managed cluster.</summary>
 internal static class ShareCommand
 {
-    private const string Database = "ham4db_store";
+    private const string Database = SharedStoreDatabase.Name;
 
     // It holds the store's address from before the manager is stopped until the manager uses that address.
     private const string PendingFile = "/etc/ham4db/share.pending";
