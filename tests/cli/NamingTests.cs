@@ -34,13 +34,14 @@ public sealed class NamingTests
             .Select(id => $$"""{"uid":"{{id}}"}""");
         await using var api = await FakeApi.StartAsync(path, "[]");
         api.Add("/api/v2/clusters/abcd2", "{}");
-        api.Add($"/api/v2/{list}?page=0&size=200", $"[{string.Join(',', rows)}]");
-        api.Add($"/api/v2/{list}?page=1&size=200", $$"""[{"uid":"{{Uid}}"}]""");
+        var pages = list == "recoveries" ? "/api/v2/recoveries?attempts=true&" : $"/api/v2/{list}?";
+        api.Add($"{pages}page=0&size=200", $"[{string.Join(',', rows)}]");
+        api.Add($"{pages}page=1&size=200", $$"""[{"uid":"{{Uid}}"}]""");
 
         var run = await CliRun.AskAsync(api.Address, [.. line.Split(' '), "--json"]);
 
         Assert.Equal(code, run.ExitCode);
-        Assert.Equal(code == ExitCodes.Ok ? path : $"/api/v2/{list}?page=1&size=200", api.Asked.Last());
+        Assert.Equal(code == ExitCodes.Ok ? path : $"{pages}page=1&size=200", api.Asked.Last());
     }
 
     [Theory, InlineData("twin"), InlineData("my shop"), InlineData("disable"), InlineData("db1:3306")]

@@ -29,6 +29,7 @@ public sealed class RequestTests
     [InlineData("takeover shop --auto --to db2", "/api/graceful-master-takeover-auto/shop/db2/3306")]
     [InlineData("recoveries", "/api/v2/recoveries")]
     [InlineData("recoveries shop", "/api/v2/recoveries?cluster=shop")]
+    [InlineData("recoveries shop --attempts", "/api/v2/recoveries?cluster=shop&attempts=true")]
     [InlineData("recoveries " + Uid, "/api/v2/recoveries/" + Uid)]
     [InlineData("recoveries enable", "/api/enable-global-recoveries")]
     [InlineData("recoveries disable", "/api/disable-global-recoveries")]

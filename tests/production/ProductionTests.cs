@@ -138,6 +138,16 @@ public sealed class ProductionTests(Supplies supplies)
         await shop.FollowManualAsync();
         await shop.StartWritingAsync();
 
+        // Debian's mariadb-upgrade would have written this file after the start of the copy.
+        await (
+            lab.IsPostgreSql
+                ? Task.CompletedTask
+                : lab.RunAsync(
+                    "db3",
+                    "[ -s /var/lib/mysql/*_upgrade_info -a /var/lib/mysql/*_upgrade_info -ot /run/mysqld/mysqld.pid ]"
+                )
+        );
+
         await shop.RunAsync("m3", $"ham4db set shop {(lab.IsPostgreSql ? "geqo_effort" : "lock_wait_timeout")}=7");
         await shop.SurviveAsync("switchover", () => shop.RunAsync("m2", $"ham4db switchover shop --to db2:{lab.Port}"));
         await shop.SurviveAsync("power failure", () => FailPrimaryAsync(lab, shop, "off", "on"));

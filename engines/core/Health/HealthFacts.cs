@@ -13,6 +13,9 @@ public sealed record HealthFacts(ClusterTopology Topology, IReadOnlyList<Finding
     /// <summary>No manager has probed the cluster recently.</summary>
     public bool IsStale { get; init; }
 
+    /// <summary>The shared store is a database on this cluster.</summary>
+    public bool HoldsStore { get; init; }
+
     /// <summary>This manager cannot reach the shared store, and does not know what the others have decided.</summary>
     public bool IsDetached { get; init; }
 

@@ -32,6 +32,13 @@ public static class HealthVerdict
             .Concat(failover)
             .OrderByDescending(reason => reason.State)
             .ToList();
+
+        // The store stops with the cluster that holds it. That is an effect, and would distract from the cause.
+        if (facts.HoldsStore && reasons is [{ State: HealthState.Down }, ..])
+        {
+            reasons.RemoveAll(reason => reason.Code is HealthCode.StoreUnreachable or HealthCode.NotMonitored);
+        }
+
         var isReady = failover.Count == 0 && !facts.IsStale && facts.Topology.Primary is { IsLastCheckValid: true };
         return new ClusterHealth(reasons.FirstOrDefault()?.State ?? HealthState.Healthy, reasons, isReady);
     }
@@ -45,12 +52,26 @@ public static class HealthVerdict
 
     private static IEnumerable<HealthReason> OfMonitoring(HealthFacts facts)
     {
+        // The manager has yet to probe the cluster itself, and knows only that it cannot commit there.
+        if (facts is { IsStale: true, IsDetached: true, HoldsStore: true })
+        {
+            yield return new(
+                HealthCode.NotMonitored,
+                HealthState.Degraded,
+                "The primary accepts no commits from this manager, which is now probing the servers for the cause.",
+                ""
+            );
+            yield break;
+        }
+
         if (facts.IsStale)
         {
             yield return new(
                 HealthCode.NotMonitored,
                 HealthState.Degraded,
-                "No manager has probed the cluster recently. See the service's log.",
+                facts.IsDetached
+                    ? "This manager works from its copy of the store, and has no recent probe of the cluster."
+                    : "No manager has probed the cluster recently. See the service's log.",
                 ""
             );
         }
@@ -60,7 +81,9 @@ public static class HealthVerdict
             yield return new(
                 HealthCode.StoreUnreachable,
                 HealthState.AtRisk,
-                "This manager cannot reach the shared store. See the service's log.",
+                facts.HoldsStore
+                    ? "This manager cannot commit to the shared store, which is on this cluster. The primary may be down, or may lack a replica that acknowledges commits."
+                    : "This manager cannot reach the shared store. See the service's log.",
                 ""
             );
         }

@@ -139,7 +139,7 @@ internal static class FailureClassifier
             ),
             1044 or 1045 or 1251 or 1524 or 1698 or 1820 or 1862 or 3118 or 3159 or 3955 or 4150 or 4151 => new(
                 ProbeFailureKind.AccessDenied,
-                $"{key} rejected the login (error {error.Number}): check MySQLTopologyUser, MySQLTopologyPassword and the account's grants"
+                $"{key} rejected the login (error {error.Number}): unless an agent restores the account, check MySQLTopologyUser, MySQLTopologyPassword and the account's grants"
             ),
             // Numbers of 2000 and 9000 are those of client libraries and proxies: they speak of somebody else.
             _ => new(

@@ -139,6 +139,7 @@ public static class ServiceRegistration
         services.AddSingleton<PrimarySuspicions>();
         services.AddSingleton<Leadership>();
         services.TryAddSingleton<PortCheck>();
+        services.AddSingleton<AlertPrecedence>();
         services.AddHostedService<ManagerExitWatch>();
         services.AddSingleton<RecoveryTimeline>();
         services.AddSingleton<EpochSessionFactory>();
@@ -229,6 +230,7 @@ public static class ServiceRegistration
             {
                 FurtherHosts = () =>
                     options.Stored.HostsBeside(names).Select(host => new StoreHost(host.Name, host.Port)),
+                FailsWhenRefused = true,
             }
         );
     }

@@ -3,6 +3,7 @@ using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Publishing;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Monitoring;
 
@@ -75,7 +76,12 @@ public sealed class ClusterStateWriter(
             .ToList();
         if (changed.Count > 0)
         {
-            await store.Members.SaveAsync(cluster.Id, changed.Select(m => m.Member), cancellationToken);
+            await store.Members.SaveAsync(
+                cluster.Id,
+                changed.Select(m => m.Member),
+                ReplicationOf(changed),
+                cancellationToken
+            );
             foreach (var written in changed)
             {
                 if (cluster.Instances.TryGetValue(written.Member.Key, out var instance))
@@ -99,6 +105,18 @@ public sealed class ClusterStateWriter(
 
         await WriteHeartbeatAsync(cancellationToken);
         await _history.RecordAsync(topology, cancellationToken);
+    }
+
+    // A store on this cluster moves its positions with every logged write, so logging them would never end.
+    private RowReplication ReplicationOf(List<StoredMember> changed)
+    {
+        if (!store.AllowsUnloggedRows)
+        {
+            return RowReplication.Full;
+        }
+
+        changed.ForEach(m => m.CompareProgress(cluster.Instances.GetValueOrDefault(m.Member.Key)?.Written));
+        return changed.TrueForAll(m => m.IsProgressOnly) ? RowReplication.FeedOnly : RowReplication.Full;
     }
 
     // A manager that returns to the store merges what it saw while it was cut off, over rows that have not changed.

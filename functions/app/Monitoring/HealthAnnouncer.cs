@@ -19,7 +19,9 @@ public sealed class HealthAnnouncer(
     // The reconciler pauses during a recovery, and needs this long for what remains, such as listing a new standby.
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(5);
 
-    /// <summary>Whether a risk may be only the remainder of a recovery, which is not worth an alert yet.</summary>
+    private DateTimeOffset? _plannedAt;
+
+    /// <summary>Whether a risk may be only the remainder of a recovery or of planned work, which is not worth an alert yet.</summary>
     public static bool IsSettling(HealthState health, DateTimeOffset? recoveredAt, DateTimeOffset now) =>
         health == HealthState.AtRisk && now >= recoveredAt && now < recoveredAt + Settling;
 
@@ -46,7 +48,10 @@ public sealed class HealthAnnouncer(
         var now = time.GetUtcNow();
         var view = new ClusterView(record, topology, state, new Heartbeat(now, "", 0), options, now);
         var health = StoredHealth.Of(view, await globalSwitch.ReadAsync(cancellationToken));
-        if (health.State != state.AnnouncedHealth && !IsSettling(health.State, state.LastRecovery?.EndedAt, now))
+        _plannedAt = PlannedWork.IsRunning(topology, options) ? now : _plannedAt;
+        var isExpected =
+            IsSettling(health.State, state.LastRecovery?.EndedAt, now) || IsSettling(health.State, _plannedAt, now);
+        if (health.State != state.AnnouncedHealth && !isExpected)
         {
             var announcement = new HealthAnnouncement(health.State, HookEvents.Of(record, health, now));
             await cluster.SignalAsync(client, ClusterOperations.AnnounceHealth, announcement, cancellationToken);

@@ -1,4 +1,3 @@
-using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Protection;
 using Ham4Db.Functions.Configuration;
@@ -56,9 +55,6 @@ public sealed class ProtectionAnnouncer(
     }
 
     private bool IsPlanned(ClusterProtection protection, ClusterTopology topology) =>
-        topology.Members.Keys.Any(key => options.Stored.ClusterOf(key.Host) is { Run.State: SetupState.Running })
-        || (protection.IsOnlyImpaired() && topology.Members.Values.Any(IsInOperatorsHands));
-
-    private static bool IsInOperatorsHands(ClusterMember member) =>
-        MemberHealth.IsExcused(member) || member is { IsRebuilding: true, IsRebuildAutomatic: false };
+        PlannedWork.IsSettingUp(topology, options)
+        || (protection.IsOnlyImpaired() && PlannedWork.HasTakenMemberOut(topology));
 }

@@ -28,6 +28,7 @@ internal static class RepairCommand
                 var detail = answer.Read<ClusterDetailModel>();
                 var broken = detail.Members.Where(member => FindDamage(member) is not null).ToList();
                 run.Print(broken.Select(member => $"{member.Key} {FindDamage(member)}"));
+                run.Print(detail.Members.Where(member => member.IsDemoted).Select(DescribeFormerPrimary));
                 if (broken.Count == 0)
                 {
                     run.Print("No replica is stopped by an error or has diverged.");
@@ -56,6 +57,9 @@ internal static class RepairCommand
                 $"has transactions that its source lacks: {own}",
             _ => null,
         };
+
+    private static string DescribeFormerPrimary(InstanceModel member) =>
+        $"{member.Key} is left alone, because a former primary may hold the only copy of commits. If it does not rejoin, run 'ham4db errant {member.Key}'.";
 
     private static async Task RebuildAsync(
         CommandRun run,

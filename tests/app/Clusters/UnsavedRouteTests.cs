@@ -40,6 +40,18 @@ public sealed class UnsavedRouteTests
         Assert.Equal(newer.Primary, (await folder.Store.Routes.UpdateAsync("c", route => route, Token))!.Primary);
     }
 
+    [Fact]
+    public async Task A_route_that_has_not_changed_is_not_written()
+    {
+        using var folder = new StoreFolder();
+        await SaveAsync(folder.Store, Old with { Routers = [new("haproxy", Revision: 1)] });
+        var before = await folder.Tables.GetAsync(FleetTables.Routes, FleetTables.Routes, "c", Token);
+
+        await folder.Store.Routes.UpdateAsync("c", route => route, Token);
+
+        Assert.Equal(before, await folder.Tables.GetAsync(FleetTables.Routes, FleetTables.Routes, "c", Token));
+    }
+
     private static ClusterRoute Route(string host, long epoch) =>
         new("c", new InstanceKey(DatabaseEngine.MySql, host, 3306)) { Epoch = epoch, Revision = epoch };
 

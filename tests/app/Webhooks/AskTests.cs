@@ -82,7 +82,7 @@ public sealed class AskTests
     }
 
     [Fact]
-    public async Task A_failover_that_is_vetoed_again_and_again_is_told_once_for_each_trouble_and_reason()
+    public async Task A_failover_that_is_vetoed_again_and_again_is_told_once_for_each_trouble()
     {
         var reason = "change freeze";
         await using var gate = await Receiver.StartAsync(
@@ -114,14 +114,13 @@ public sealed class AskTests
         await FailOverAsync(host, keys, noticed);
         reason = "backup runs";
         await FailOverAsync(host, keys, noticed);
-        await after.UntilAsync(2);
         await FailOverAsync(host, keys, noticed);
         await FailOverAsync(host, keys, noticed.AddMinutes(5));
-        await after.UntilAsync(3);
+        await after.UntilAsync(2);
         // Whoever has seen it wants to know that it goes on.
         _ = (await host.GetAsync("/api/ack-all-recoveries?comment=seen")).Ok;
         await FailOverAsync(host, keys, noticed.AddMinutes(5));
-        await after.UntilAsync(4);
+        await after.UntilAsync(3);
         // Deliveries keep their order no better than the net does: what was told is told when nothing waits any more.
         await DeliveryTests.UntilAsync(async () =>
             await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).CountAsync(ApiHost.Cancellation) == 0
@@ -129,7 +128,7 @@ public sealed class AskTests
 
         Assert.Equal(7, gate.All.Count);
         Assert.Equal(
-            ["backup runs", "backup runs", "backup runs", "change freeze"],
+            ["backup runs", "backup runs", "change freeze"],
             after.All.Select(told => told.Data.GetProperty("errors")[0].GetString()!.Split(": ")[1]).Order()
         );
         AssertUntouched(host, keys);

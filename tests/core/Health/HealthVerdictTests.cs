@@ -170,6 +170,23 @@ public sealed class HealthVerdictTests
         Assert.Equal(("former-primary-diverged", "ham4db errant testhost:4"), (reason.Code, reason.Command));
     }
 
+    [Theory, InlineData(true, false), InlineData(false, true)]
+    public void A_cluster_that_is_down_does_not_blame_the_store_that_it_holds(bool holdsStore, bool namesStore)
+    {
+        var facts = Facts(TestFleet.Oracle().Dead(1)) with
+        {
+            IsDetached = true,
+            IsStale = true,
+            HoldsStore = holdsStore,
+        };
+
+        var codes = HealthVerdict.Judge(facts).Reasons.Select(reason => reason.Code).ToList();
+
+        Assert.Equal(HealthCode.NoWritablePrimary, codes[0]);
+        Assert.Equal(namesStore, codes.Contains(HealthCode.StoreUnreachable));
+        Assert.Equal(namesStore, codes.Contains(HealthCode.NotMonitored));
+    }
+
     [Fact]
     public void A_cluster_is_not_healthy_unless_a_failover_would_work()
     {

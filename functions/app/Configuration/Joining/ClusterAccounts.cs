@@ -26,6 +26,8 @@ internal sealed record ClusterAccounts(string Set, string ManagerPassword, strin
     /// <summary>The replication account of the other set, which no replica should use.</summary>
     public string RetiredReplica => $"ham4db_replica_{OtherThan(Set)}";
 
+    public static bool IsReplica(string? user) => user is "ham4db_replica_a" or "ham4db_replica_b";
+
     public static ClusterAccounts After(ClusterAccounts? current) =>
         new(
             OtherThan(current?.Set),

@@ -162,7 +162,7 @@ public sealed partial class ClusterEntity(
         {
             ended = null;
             var isOurs = IsOurs(state, outcome.Uid);
-            displaced ??= await FindDisplacedAsync(state, outcome.Uid);
+            displaced ??= await FindDisplacedAsync(state, outcome);
             if (!isOurs && displaced is null)
             {
                 return state;
@@ -180,7 +180,8 @@ public sealed partial class ClusterEntity(
             var decides = isOurs || (outcome.IsSuccessful && recovery.Epoch == state.Epoch);
             if (!decides)
             {
-                return UnfinishedTransitions.AfterDisplacement(state, steps);
+                var corrected = state.LastRecovery?.Uid == ended.Uid ? state with { LastRecovery = ended } : state;
+                return UnfinishedTransitions.AfterDisplacement(corrected, steps);
             }
 
             return closed with
@@ -285,11 +286,20 @@ public sealed partial class ClusterEntity(
         {
             (var detected, announced) = DetectionTransitions.Detect(
                 state,
+                Key.ClusterId,
                 seen,
                 TimeSpan.FromMinutes(options.FailureDetectionPeriodBlockMinutes),
                 Now
             );
-            var (events, detections) = await outbox.AppendAsync(Key.ClusterId, state, detected.Detections, announced);
+            var (events, detections) = await outbox.AppendAsync(
+                Key.ClusterId,
+                state with
+                {
+                    Incident = detected.Incident,
+                },
+                detected.Detections,
+                announced
+            );
             return detected with { Outbox = events, Detections = detections };
         });
         detectionHooks.Start(Key.ClusterId, decided, announced);
@@ -447,15 +457,19 @@ public sealed partial class ClusterEntity(
     private bool IsReplaced(ClusterState state) => Key.Generation < state.Generation;
 
     // Managers without their store can each open a recovery. When the store returns, the merged state keeps only one.
-    private async Task<RecoveryRecord?> FindDisplacedAsync(ClusterState state, string uid)
+    // They can also take a slow manager's recovery for abandoned, which its success disproves.
+    private async Task<RecoveryRecord?> FindDisplacedAsync(ClusterState state, RecoveryOutcome outcome)
     {
-        if (state.ActiveRecovery?.Uid == uid || state.LastRecovery?.Uid == uid)
+        if (state.ActiveRecovery?.Uid == outcome.Uid)
         {
             return null;
         }
 
-        var record = await store.Recoveries.FindAsync(uid, CancellationToken.None);
-        return record is { EndedAt: null } ? record : null;
+        var record =
+            state.LastRecovery?.Uid == outcome.Uid
+                ? state.LastRecovery
+                : await store.Recoveries.FindAsync(outcome.Uid, CancellationToken.None);
+        return record is { EndedAt: null } || (record is { IsAbandoned: true } && outcome.IsSuccessful) ? record : null;
     }
 
     // What was accepted is opened once: who starts it again, not knowing whether it was started, changes nothing.

@@ -11,6 +11,7 @@ public sealed class ClusterOutbox(
     HookEvents hooks,
     WebhookQueue webhooks,
     ManagerHeartbeats managers,
+    AlertPrecedence precedence,
     Ham4DbOptions options,
     TimeProvider time
 )
@@ -27,12 +28,20 @@ public sealed class ClusterOutbox(
         await IsWantedAsync(HookPoint.PreTakePrimary, operation);
 
     /// <summary>The outbox with the end of a recovery.</summary>
-    public async Task<IReadOnlyList<HookEvent>> AppendAsync(ClusterState state, RecoveryRecord closed) =>
-        closed.ClusterId != RecoveryRequest.SelfTestClusterId
-        && !IsRepeat(state.LastRecovery, closed)
-        && hooks.AreWanted(HookEvents.After(closed), closed.ClusterName, closed.ClusterAlias)
-            ? [.. state.Outbox, await hooks.AfterAsync(closed, state, CancellationToken.None)]
-            : state.Outbox;
+    public async Task<IReadOnlyList<HookEvent>> AppendAsync(ClusterState state, RecoveryRecord closed)
+    {
+        if (
+            closed.ClusterId == RecoveryRequest.SelfTestClusterId
+            || IsRepeat(state.LastRecovery, closed)
+            || !hooks.AreWanted(HookEvents.After(closed), closed.ClusterName, closed.ClusterAlias)
+        )
+        {
+            return state.Outbox;
+        }
+
+        var hook = await hooks.AfterAsync(closed, state, CancellationToken.None);
+        return [.. state.Outbox, hook with { IsFurtherAttempt = IsFurtherAttempt(state.LastRecovery, closed) }];
+    }
 
     /// <summary>The outbox with the end of an operation.</summary>
     public async Task<IReadOnlyList<HookEvent>> AppendAsync(ClusterState state, OperationRecord ended) =>
@@ -131,6 +140,33 @@ public sealed class ClusterOutbox(
             operation.ClusterName,
             (await store.Clusters.FindAsync(operation.ClusterId, CancellationToken.None))?.Alias ?? ""
         );
+
+    // One manager reports one failed attempt for each outage of a server. An all-clear may have preceded a later outage.
+    private bool IsFurtherAttempt(RecoveryRecord? before, RecoveryRecord closed)
+    {
+        if (closed is not { IsForced: false, IncidentId: not null })
+        {
+            return false;
+        }
+
+        // Several managers can complete one repair. The one that has sent the alert also sends the all-clear.
+        if (closed.Status == RecoveryStatus.Succeeded)
+        {
+            return closed.Successor == closed.Failed && precedence.IsLeftToAnother(closed.ClusterId);
+        }
+
+        // Without the store, a recovery that seems abandoned may be running elsewhere.
+        var isForOthers =
+            closed.HasLostToRival()
+            || (closed.IsAbandoned && store.DetachedSince is not null)
+            || precedence.IsLeftToAnother(closed.ClusterId);
+        var wasTold =
+            before is { Status: RecoveryStatus.Failed, IsForced: false, Acknowledgement: null, IsAbandoned: false }
+            && !before.HasLostToRival()
+            && (before.IncidentId, before.Failed, before.NoticedAt)
+                == (closed.IncidentId, closed.Failed, closed.NoticedAt);
+        return isForOthers || wasTold;
+    }
 
     // What cannot go on is tried again every now and then, as long as the trouble lasts: whoever was told why need not be told again.
     private static bool IsRepeat(RecoveryRecord? before, RecoveryRecord closed) =>

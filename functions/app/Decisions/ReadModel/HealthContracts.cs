@@ -5,6 +5,7 @@ using Ham4Db.Core.Protection;
 using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Events;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Decisions;
 
@@ -31,6 +32,7 @@ internal static class StoredHealth
             {
                 IsStale = view.IsStale,
                 IsDetached = view.DetachedSince is not null,
+                HoldsStore = view.DetachedSince is not null && HoldsStore(view),
                 IsRecovering = view.State.ActiveRecovery is not null,
                 ReasonableLagSeconds = view.Options.ReasonableReplicationLagSeconds,
                 Candidate = view.Record.Outlook?.Candidate,
@@ -87,6 +89,12 @@ internal static class StoredHealth
             _ => new(hold.Advice, ""),
         };
     }
+
+    private static bool HoldsStore(ClusterView view) =>
+        StoreAddress.IsOne(view.Options.Storage)
+        && StoreAddress
+            .Parse(view.Options.Storage)
+            .Hosts.Any(host => view.Topology.Members.Keys.Any(key => key.Host == host.Name && key.Port == host.Port));
 
     // Neither its end nor an acknowledgment would get the failover past the refusal, so it must not hide that.
     private static bool IsRetryPause(ClusterView view, GlobalSwitch global) =>

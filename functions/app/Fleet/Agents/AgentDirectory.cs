@@ -157,11 +157,17 @@ public sealed class AgentDirectory(
         }
         var present = new AgentRecord(report, host, before?.FirstSeenAt ?? now, now);
         var isWritten = AgentFreshness.IsWriteDue(known?.Stored, present);
+        var stored = known?.Stored;
         try
         {
+            // Every manager hears the agent, and one write is enough.
             if (isWritten)
             {
-                await store.Agents.SaveAsync(present, cancellationToken);
+                stored = await store.Agents.ChangeAsync(
+                    report.Id,
+                    row => AgentFreshness.IsWriteDue(row, present) ? present : row,
+                    cancellationToken
+                );
             }
         }
         catch (StoreUnavailableException) when (known is not null)
@@ -170,7 +176,7 @@ public sealed class AgentDirectory(
             isWritten = false;
         }
 
-        _entries[report.Id] = new Entry(isWritten ? present : known!.Stored, present, IsHeardHere: true);
+        _entries[report.Id] = new Entry(stored!, present, IsHeardHere: true);
         if (before?.Report != present.Report || before.Host != present.Host)
         {
             Index();

@@ -36,6 +36,7 @@ public sealed class ManagerHeartbeats(
     private long? _beganAt;
     private long? _lookedAt;
     private DateTimeOffset? _lookedWithout;
+    private string? _logged;
     private long _beat;
     private volatile bool _isDiskFull;
 
@@ -77,6 +78,9 @@ public sealed class ManagerHeartbeats(
 
     /// <summary>How many managers lived when this one last read the shared store; null if it never has.</summary>
     public int? CountWithStore { get; private set; }
+
+    /// <summary>The working managers when this one last read the shared store, by name.</summary>
+    public IReadOnlyList<ManagerRecord> WorkingWithStore { get; private set; } = [];
 
     /// <summary>The managers that have fallen silent without stopping, and that no other one has replaced.</summary>
     public IReadOnlyList<ManagerRecord> Missing
@@ -220,7 +224,7 @@ public sealed class ManagerHeartbeats(
         try
         {
             var without = store.DetachedSince;
-            await store.Managers.SaveAsync(suspicions.AddTo(Describe()), cancellationToken);
+            await SaveAsync(suspicions.AddTo(Describe()), without, cancellationToken);
             var began = time.GetTimestamp();
             var found = await store.Managers.ListAsync(cancellationToken);
             if (without != store.DetachedSince)
@@ -228,7 +232,19 @@ public sealed class ManagerHeartbeats(
                 return;
             }
             Take(found, began, without);
-            CountWithStore = without is null ? CountWithoutPredecessors(Living) : CountWithStore;
+            store.AllowsUnloggedRows = without is null && found.All(manager => manager.ReadsUnloggedRows);
+            if (without is null)
+            {
+                var living = Living;
+                CountWithStore = CountWithoutPredecessors(living);
+                WorkingWithStore =
+                [
+                    .. living.Where(manager =>
+                        !manager.IsDiskFull && (manager.Name == Name || manager.Address != self.Address)
+                    ),
+                ];
+            }
+
             suspicions.BeginChecking(Living.Where(manager => manager.Name != Name), cancellationToken);
             foreach (var gone in found.Where(manager => IsForgotten(manager.Name)))
             {
@@ -239,6 +255,27 @@ public sealed class ManagerHeartbeats(
         {
             ManagerLog.NotHeard(logger, exception);
         }
+    }
+
+    // Any news is logged, or the store's next primary would show an old suspicion again.
+    private async Task SaveAsync(ManagerRecord record, DateTimeOffset? without, CancellationToken cancellationToken)
+    {
+        var news = FleetJson.Write(record with { Beat = 0, At = default });
+        if (store.AllowsUnloggedRows && news == _logged)
+        {
+            await store.Managers.TryBeatAsync(
+                FleetTables.Managers,
+                record.Name,
+                record,
+                version: null,
+                cancellationToken
+            );
+            return;
+        }
+
+        _logged = null;
+        await store.Managers.SaveAsync(record, cancellationToken);
+        _logged = without is null && store.DetachedSince is null ? news : null;
     }
 
     /// <summary>This manager's next sign of life.</summary>
@@ -254,6 +291,7 @@ public sealed class ManagerHeartbeats(
             return new ManagerRecord(Name, self.Address, ++_beat, time.GetUtcNow())
             {
                 StartedAt = _started,
+                ReadsUnloggedRows = true,
                 Running = Math.Max(1, Living.Count),
                 IsDiskFull = _isDiskFull,
                 ExpiringCertificates = certificates.FindExpiring(),

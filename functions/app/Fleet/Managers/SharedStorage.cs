@@ -207,14 +207,32 @@ public static class SharedStorage
 
     private static string Settle(string table, MergedRow row, string manager)
     {
+        if (table == FleetTables.Recoveries)
+        {
+            return FleetJson.Write(
+                KeepSuccess(ReadRecovery(row.Merged), ReadRecovery(row.Ours), ReadRecovery(row.Theirs))
+            );
+        }
+
         if (table != FleetTables.Decisions)
         {
             return row.Merged;
         }
 
         var merged = DropEndedWork(DropOvertaken(KeepPromotion(row), row), row, manager);
-        return FleetJson.Write(Settled(KeepRunningDemotions(merged, row)));
+        var last = KeepSuccess(merged.LastRecovery, Read(row.Ours).LastRecovery, Read(row.Theirs).LastRecovery);
+        return FleetJson.Write(Settled(KeepRunningDemotions(merged with { LastRecovery = last }, row)));
     }
+
+    /// <summary>A manager that took a recovery for abandoned has only guessed. The one that completed it knows.</summary>
+    internal static RecoveryRecord? KeepSuccess(RecoveryRecord? merged, params RecoveryRecord?[] places) =>
+        merged is { IsAbandoned: true }
+            ? Array.Find(places, place => place is { Status: RecoveryStatus.Succeeded } && place.Uid == merged.Uid)
+                ?? merged
+            : merged;
+
+    private static RecoveryRecord? ReadRecovery(string? json) =>
+        json is null ? null : FleetJson.Read<RecoveryRecord>(json);
 
     private static ClusterState Read(string? json) => json is null ? new() : FleetJson.Read<ClusterState>(json);
 

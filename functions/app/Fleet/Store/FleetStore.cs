@@ -74,6 +74,9 @@ public sealed class FleetStore
     /// <summary>Whether no other deployment can use this store, so that all stored work is this manager's.</summary>
     public bool IsPrivate => _store is IChangeFeed { IsImmediate: true } and not DetachableTableStore;
 
+    /// <summary>Whether every running manager reads the rows that the shared store does not replicate.</summary>
+    public bool AllowsUnloggedRows { get; internal set; }
+
     /// <summary>The store that managers share, if it has a local copy; otherwise null.</summary>
     public DetachableTableStore? Shared => _store as DetachableTableStore;
 

@@ -119,6 +119,27 @@ public class TypedTable<T>(ITableStore store, string name)
         }
     }
 
+    /// <summary>
+    /// Writes a heartbeat to a row, unconditionally or at a version. The store's replicas need not get it, because readers
+    /// only watch whether it changes.
+    /// </summary>
+    /// <returns>Its new version; null if another writer came first.</returns>
+    internal Task<string?> TryBeatAsync(
+        string partition,
+        string key,
+        T value,
+        string? version,
+        CancellationToken cancellationToken
+    )
+    {
+        var kind = version is null ? WriteKind.Upsert : WriteKind.Replace;
+        var write = new RowWrite(kind, partition, key, FleetJson.Write(value), version)
+        {
+            Replication = RowReplication.None,
+        };
+        return TryWriteAsync(write, cancellationToken);
+    }
+
     internal Task WriteBatchAsync(IReadOnlyList<RowWrite> writes, CancellationToken cancellationToken) =>
         store.WriteBatchAsync(name, writes, cancellationToken);
 

@@ -57,6 +57,8 @@ public sealed class MonitoredCluster(EngineRegistry engines, FleetStore store, T
             is AnalysisCode.UnreachablePrimary
                 or AnalysisCode.UnreachableCoPrimary
                 or AnalysisCode.UnreachableIntermediatePrimary
+                or AnalysisCode.DeadPrimaryAndReplicas
+                or AnalysisCode.DeadIntermediatePrimaryAndReplicas
         && Instances.GetValueOrDefault(finding.Instance) is { HasTimedOutOnce: true };
 
     /// <summary>Takes in new instances, and drops forgotten ones.</summary>

@@ -143,7 +143,13 @@ internal sealed class ShardWorker(
         try
         {
             var (began, renewed) = (time.GetTimestamp(), _lease with { Beat = _lease.Beat + 1, At = time.GetUtcNow() });
-            if (await store.ShardLeases.TrySaveAsync(shard.Of, renewed, _version, _stop.Token) is { } saved)
+
+            // The first renewal is logged, because a lease without one counts as handed over.
+            var saving =
+                store.AllowsUnloggedRows && _lease.Beat > 0
+                    ? store.ShardLeases.TryBeatAsync(shard.Of, renewed, _version, _stop.Token)
+                    : store.ShardLeases.TrySaveAsync(shard.Of, renewed, _version, _stop.Token);
+            if (await saving is { } saved)
             {
                 (_lease, _version) = (renewed, saved);
             }

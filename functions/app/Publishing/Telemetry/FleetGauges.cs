@@ -129,7 +129,8 @@ internal sealed class FleetGauges : IDisposable
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
         var views = await _reader.ReadAllAsync(engine: null, cancellationToken);
-        var recoveries = await _store.Recoveries.ListAsync(cancellationToken).ToListAsync(cancellationToken);
+        var attempts = await _store.Recoveries.ListAsync(cancellationToken).ToListAsync(cancellationToken);
+        var recoveries = RecoveryAttempts.DropSuperseded(attempts);
         var members = views.SelectMany(view => view.Topology.Members.Values).ToList();
         _clusters.Set(views.Count);
         _instances.Count(members, member => [ServiceMetrics.Word(member.IsLastCheckValid)]);

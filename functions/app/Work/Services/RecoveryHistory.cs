@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Ham4Db.Functions.Decisions;
 using Ham4Db.Functions.Fleet;
 
@@ -24,9 +25,18 @@ internal sealed class RecoveryHistory(FleetStore store, FleetReader reader)
             .Take(size)
             .ToListAsync(cancellationToken);
 
-    /// <summary>Recoveries, newest first.</summary>
-    public IAsyncEnumerable<RecoveryRecord> ReadAsync(CancellationToken cancellationToken) =>
-        store.Recoveries.ListAsync(cancellationToken);
+    /// <summary>Recoveries, newest first, with or without the attempts that another one has superseded.</summary>
+    public async IAsyncEnumerable<RecoveryRecord> ReadAsync(
+        bool hasAttempts,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var all = await store.Recoveries.ListAsync(cancellationToken).ToListAsync(cancellationToken);
+        foreach (var recovery in hasAttempts ? all : RecoveryAttempts.DropSuperseded(all))
+        {
+            yield return recovery;
+        }
+    }
 
     /// <summary>Audit records, newest first.</summary>
     /// <param name="instance">Of this instance; null for all.</param>

@@ -23,7 +23,12 @@ internal static class IdPrefix
         catch (CliException exception) when (exception.ExitCode is ExitCodes.NotFound or ExitCodes.Refused)
         {
             // A caller who is limited to some clusters can be refused for an unknown name.
-            return await ExpandAsync(api, ApiClient.Path("v2", "recoveries"), text, cancellationToken);
+            return await ExpandAsync(
+                api,
+                ApiClient.Path("v2", "recoveries") + "?attempts=true",
+                text,
+                cancellationToken
+            );
         }
     }
 
@@ -61,7 +66,10 @@ internal static class IdPrefix
         var ids = new HashSet<string>(StringComparer.Ordinal);
         for (var page = 0; ; page++)
         {
-            var rows = await api.ReadAsync<List<Row>>($"{path}?page={page}&size={PageSize}", cancellationToken);
+            var rows = await api.ReadAsync<List<Row>>(
+                $"{path}{(path.Contains('?') ? '&' : '?')}page={page}&size={PageSize}",
+                cancellationToken
+            );
             var before = ids.Count;
             ids.UnionWith(rows.Select(row => row.Uid));
 

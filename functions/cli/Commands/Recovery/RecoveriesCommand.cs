@@ -14,12 +14,17 @@ internal static class RecoveriesCommand
             Description = "A cluster, or a recovery's ID or a unique prefix of it.",
             Arity = ArgumentArity.ZeroOrOne,
         };
+        var attempts = new Option<bool>("--attempts")
+        {
+            Description = "Also list the attempts that another recovery of their incident has superseded.",
+        };
         return ClientCommand.Create(
             "recoveries",
             "List recoveries, or show the timeline of one.",
             environment,
             [
                 what,
+                attempts,
                 Switch("enable", "Enable automatic recovery, everywhere or for one cluster.", "enable", environment),
                 Switch("disable", "Disable automatic recovery, everywhere or for one cluster.", "disable", environment),
                 Switch(
@@ -29,11 +34,17 @@ internal static class RecoveriesCommand
                     environment
                 ),
             ],
-            (run, cancellationToken) => ShowAsync(run, run.Parsed.GetValue(what), cancellationToken)
+            (run, cancellationToken) =>
+                ShowAsync(run, run.Parsed.GetValue(what), run.Parsed.GetValue(attempts), cancellationToken)
         );
     }
 
-    private static async Task ShowAsync(CommandRun run, string? what, CancellationToken cancellationToken)
+    private static async Task ShowAsync(
+        CommandRun run,
+        string? what,
+        bool hasAttempts,
+        CancellationToken cancellationToken
+    )
     {
         var uid = what is null ? null : await IdPrefix.FindRecoveryAsync(run.Api, what, cancellationToken);
         if (uid is not null)
@@ -43,7 +54,12 @@ internal static class RecoveriesCommand
             return;
         }
 
-        var filter = what is null ? "" : "?cluster=" + Uri.EscapeDataString(what);
+        var filter = (what, hasAttempts) switch
+        {
+            (null, false) => "",
+            (null, true) => "?attempts=true",
+            _ => $"?cluster={Uri.EscapeDataString(what)}{(hasAttempts ? "&attempts=true" : "")}",
+        };
         var all = await run.Api.GetAsync(ApiClient.Path("v2", "recoveries") + filter, cancellationToken);
         await run.ShowAsync(all, answer => RecoveriesView.Show(run.Screen, answer.Read<List<RecoveryModel>>()));
     }

@@ -1344,6 +1344,8 @@ export interface components {
             successorAlias?: null | string;
             /** @description Id of the cluster, which stays when its primary changes. */
             clusterId?: string;
+            /** @description The same in all events and recoveries of one incident; null for planned work. */
+            incidentId?: null | string;
             /** @description The cluster's epoch, which orders its events; null in events of earlier releases. */
             epoch?: null | number;
             /** @description The kind of the recovery, such as DeadPrimary; null for other events. */
@@ -2575,6 +2577,8 @@ export interface components {
         RecoveryRecord: {
             /** @description Unique id. */
             uid: string;
+            /** @description The incident, as in webhook events; null for planned work and for recoveries of earlier releases. */
+            incidentId?: null | string;
             /** @description The cluster. */
             clusterId: string;
             /** @description The cluster's name when it began: the address of its primary. */

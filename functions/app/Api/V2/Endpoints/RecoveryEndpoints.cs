@@ -70,6 +70,7 @@ internal sealed class RecoveryEndpoints(
     public async Task<JsonHttpResult<IReadOnlyList<RecoveryRecordView>>> ListAsync(
         string? cluster,
         string? unacknowledged,
+        string? attempts,
         HttpContext context,
         CancellationToken cancellationToken
     )
@@ -79,8 +80,9 @@ internal sealed class RecoveryEndpoints(
             : (await lookup.FindClusterAsync(cluster, EngineSegment.Of(context), cancellationToken)).ClusterId;
         var isOpen = string.Equals(unacknowledged, "true", StringComparison.OrdinalIgnoreCase);
         var seen = id is null ? await V2Scope.SeenAsync(reader, context, cancellationToken) : null;
+        var hasAttempts = string.Equals(attempts, "true", StringComparison.OrdinalIgnoreCase);
         var rows = history
-            .ReadAsync(cancellationToken)
+            .ReadAsync(hasAttempts, cancellationToken)
             .Where(r =>
                 (id is null || r.ClusterId == id)
                 && seen?.Contains(r.ClusterId) != false

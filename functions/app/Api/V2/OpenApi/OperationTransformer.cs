@@ -152,7 +152,7 @@ internal sealed class OperationTransformer : IOpenApiOperationTransformer
                 Minimum = "0",
                 Maximum = $"{WaitChoice.Longest}",
             },
-            "dryRun" or "all" or "unacknowledged" => new OpenApiSchema { Type = JsonSchemaType.Boolean },
+            "dryRun" or "all" or "attempts" or "unacknowledged" => new OpenApiSchema { Type = JsonSchemaType.Boolean },
             "at" or "until" => new OpenApiSchema { Type = JsonSchemaType.String, Format = "date-time" },
             _ => Text(ParameterTexts.Example(name)),
         };

@@ -33,6 +33,7 @@ internal static class ParameterTexts
         ["all"] = ("true: include healthy instances.", "false"),
         ["login"] = ("false: do not log in with the replication account.", "true"),
         ["format"] = ("json, or text for a drawing.", "json"),
+        ["attempts"] = ("true: also the attempts that another recovery of their incident has superseded.", "true"),
         ["unacknowledged"] = ("true: only recoveries that have ended and are not acknowledged.", "true"),
         ["type"] = ("Only entries of this type, such as begin-downtime.", "begin-downtime"),
         ["actor"] = ("Only what this user did.", "ann"),

@@ -10,6 +10,9 @@ internal sealed record RecoveryRecordView
     /// <summary>Unique id.</summary>
     public required string Uid { get; init; }
 
+    /// <summary>The incident, as in webhook events; null for planned work and for recoveries of earlier releases.</summary>
+    public string? IncidentId { get; init; }
+
     /// <summary>The cluster.</summary>
     public required string ClusterId { get; init; }
 
@@ -86,6 +89,7 @@ internal sealed record RecoveryRecordView
         new()
         {
             Uid = recovery.Uid,
+            IncidentId = recovery.IncidentId,
             ClusterId = recovery.ClusterId,
             ClusterName = recovery.ClusterName,
             ClusterAlias = recovery.ClusterAlias,

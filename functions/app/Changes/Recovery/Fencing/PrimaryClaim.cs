@@ -225,7 +225,7 @@ public sealed class PrimaryClaim : IAsyncDisposable
         var taken = _locks.Where(s => s is { IsHeld: false, IsOut: false }).ToList();
         var holders = await Task.WhenAll(taken.Select(s => s.DescribeHolderAsync(cancellationToken)));
         var who = holders.Where(h => h.Length > 0).Distinct().ToList();
-        return $"{(who.Count == 0 ? "Somebody" : string.Join(" and ", who))} holds the lock '{PrimaryLock.Name}' on {string.Join(", ", taken.Select(s => s.Key))}: another manager is changing the primary of {_ticket.ClusterId}. Nothing was changed.";
+        return $"{(who.Count == 0 ? "Somebody" : string.Join(" and ", who))} holds the lock '{PrimaryLock.Name}' on {string.Join(", ", taken.Select(s => s.Key))}{RecoveryRecord.Rival}{_ticket.ClusterId}. Nothing was changed.";
     }
 
     /// <summary>Queries the servers, which resets their idle timeouts.</summary>

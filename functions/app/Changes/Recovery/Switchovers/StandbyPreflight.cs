@@ -1,6 +1,7 @@
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Changes;
 
@@ -30,9 +31,16 @@ internal sealed class StandbyPreflight(IDatabaseEngine engine, ClusterTopology t
                 var snapshot = await standby.ProbeAsync(cancellationToken);
                 lines.AddRange(CheckWal(snapshot, atPrimary, atCandidate));
                 var account = await standby.ReadReplicationCredentialsAsync(cancellationToken);
-                if (account is not { Password.Length: > 0 })
+                if (account is { Password.Length: > 0 })
                 {
-                    untested.Add(move);
+                    continue;
+                }
+
+                untested.Add(move);
+
+                // The password file that an agent writes for Ham4Db's account covers every server.
+                if (!ClusterAccounts.IsReplica(snapshot.Replication?.User))
+                {
                     var warning =
                         $"The login of {move.Target} to {plan.Candidate} was not tested. If it uses a password file, that file needs a line for {plan.Candidate}.";
                     lines.Add(new(CheckTopic.ReplicationLogin, CheckStatus.Warn, warning, "", move.Target));

@@ -100,7 +100,7 @@ public sealed class SwitchPrimary(
         var begun = steps.Select(step => step.Step).ToHashSet();
         if (begun.Contains(RecoveryTimeline.UndoDemotion))
         {
-            throw new InstanceOperationException("The manager stopped while it was undoing the switchover.");
+            throw new InstanceOperationException("The switchover was interrupted while it was being undone.");
         }
 
         var isPromoting = begun.Contains(RecoveryTimeline.Promote);
@@ -217,7 +217,9 @@ public sealed class SwitchPrimary(
     {
         if (areWritesStopped && switchover.ShutsDown)
         {
-            throw new InstanceOperationException("The manager stopped while the old primary was shutting down.");
+            throw new InstanceOperationException(
+                "The switchover was interrupted while the old primary was shutting down."
+            );
         }
 
         await using var old = await sessions.OpenAsync(

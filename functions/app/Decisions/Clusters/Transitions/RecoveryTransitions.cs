@@ -56,8 +56,15 @@ internal static class RecoveryTransitions
         {
             return state with { Block = block };
         }
+
+        // What an operator requests can belong to an incident, but begins none.
+        var incident =
+            request.IsForced && state.FindIncident(now) is null
+                ? null
+                : IncidentTransitions.Extend(state, request.ClusterId, now);
         var recovery = new RecoveryRecord
         {
+            IncidentId = incident?.Id,
             Uid = open.Uid,
             ClusterId = request.ClusterId,
             ClusterName = request.ClusterName,
@@ -76,6 +83,7 @@ internal static class RecoveryTransitions
         return OperationGate.Supersede(state, open.Uid, now) with
         {
             Epoch = recovery.Epoch,
+            Incident = incident ?? state.Incident,
             ActiveRecovery = recovery,
             Work = new ManagerWork(open.Uid, manager.Name) { Request = request },
             Block = null,
@@ -170,6 +178,9 @@ internal static class RecoveryTransitions
         {
             ActiveRecovery = null,
             LastRecovery = closed,
+            Incident = closed.IncidentId is null
+                ? state.Incident
+                : IncidentTransitions.Extend(state, closed.ClusterId, now),
             RecentRecoveries =
             [
                 closed.AsRecent(closed.Status) with
@@ -214,7 +225,9 @@ internal static class RecoveryTransitions
                         ),
                     ]
                     : [.. state.Demoted.Where(d => d.RecoveryUid != active.Uid || d.IsStranded)],
-            Detections = [],
+
+            // A success is the all-clear for its server. The end of any other finding has yet to be told.
+            Detections = [.. state.Detections.Where(d => !outcome.IsSuccessful || d.Instance != closed.Failed)],
         };
     }
 

@@ -61,6 +61,7 @@ internal static class HookText
             ("Replicas left behind", string.Join(", ", fields.LostReplicas)),
             ("Errors", string.Join(' ', fields.Errors)),
             ("Requested by", fields.Actor),
+            ("Incident", fields.IncidentId ?? ""),
             ("Recovery", fields.RecoveryUID),
             ("Time", hook.At.ToString("u")),
         ];

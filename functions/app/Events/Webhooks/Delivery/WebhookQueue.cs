@@ -20,7 +20,10 @@ public sealed class WebhookQueue(FleetStore store, HookEvents hooks, TimeProvide
         if (hook.Fields is { Epoch: null, ClusterId.Length: > 0 })
         {
             var state = await store.States.GetAsync(hook.Fields.ClusterId, cancellationToken);
-            hook = hook with { Fields = hook.Fields with { Epoch = state.Epoch } };
+            hook = hook with
+            {
+                Fields = hook.Fields with { Epoch = state.Epoch, IncidentId = state.FindIncident(hook.At)?.Id },
+            };
         }
 
         var delivery = new WebhookDelivery(endpoint, hook) { DueAt = hook.At };

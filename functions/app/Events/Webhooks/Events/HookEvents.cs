@@ -127,6 +127,7 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
             cancellationToken
         ) with
         {
+            IncidentId = state.Incident?.Id,
             FailureDescription = detection.Description,
             ReplicaHosts = Texts(detection.Replicas),
             Actor = RecoveryRequest.AutomaticActor,
@@ -209,6 +210,7 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
             cancellationToken
         ) with
         {
+            IncidentId = recovery.IncidentId,
             Command = recovery.Command,
             RecoveryKind = recovery.Kind.ToString(),
             ReplicaHosts = Texts(recovery.Replicas),
@@ -318,6 +320,12 @@ public sealed class HookEvents(FleetStore store, Ham4DbOptions options)
 
     private static bool Concerns(WebhookEndpoint endpoint, HookEvent hook)
     {
+        // A receiver that is called before each attempt may have to undo something after each.
+        if (hook.IsFurtherAttempt)
+        {
+            return Wants(endpoint, HookPoint.PreFailover, hook.Fields.FailureCluster, hook.Fields.FailureClusterAlias);
+        }
+
         if (endpoint.Format != "pagerduty")
         {
             return !hook.IsQuiet;

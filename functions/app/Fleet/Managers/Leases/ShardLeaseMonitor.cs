@@ -26,6 +26,7 @@ public sealed class ShardLeaseMonitor(
     private Task _looking = Task.CompletedTask;
     private long? _lookedAt;
     private volatile string _lead = "";
+    private volatile ShardLease[] _withStore = [];
 
     /// <summary>Who probes the first shard: among managers that share a store, that one is in charge of what is to be done once.</summary>
     public string Lead => _lead;
@@ -44,6 +45,10 @@ public sealed class ShardLeaseMonitor(
             }
         }
     }
+
+    /// <summary>The manager that monitored a cluster when this one last read the shared store; null if that is unknown.</summary>
+    public string? FindOwnerWithStore(string clusterId) =>
+        _withStore.FirstOrDefault(lease => new Shard(lease.Shard, Count).Has(clusterId))?.Owner;
 
     /// <summary>Begins a look, unless one was begun within the last second.</summary>
     public void Look(CancellationToken cancellationToken)
@@ -88,6 +93,7 @@ public sealed class ShardLeaseMonitor(
                 .Select(found => found.Lease)
                 .ToDictionary(lease => lease.Shard);
             _lead = leases.GetValueOrDefault(0)?.Owner ?? "";
+            _withStore = store.DetachedSince is null ? [.. leases.Values] : _withStore;
             for (var shard = 0; shard < Count; shard++)
             {
                 await LookAtAsync(leases.GetValueOrDefault(shard) ?? ShardLease.Unowned(shard), cancellationToken);

@@ -30,6 +30,15 @@ public sealed class MemberRepository(ITableStore store)
 
     /// <summary>Writes instances of a cluster.</summary>
     public Task SaveAsync(string clusterId, IEnumerable<ClusterMember> members, CancellationToken cancellationToken) =>
+        SaveAsync(clusterId, members, RowReplication.Full, cancellationToken);
+
+    /// <summary>Writes instances of a cluster, of which the store's replicas may need less.</summary>
+    public Task SaveAsync(
+        string clusterId,
+        IEnumerable<ClusterMember> members,
+        RowReplication replication,
+        CancellationToken cancellationToken
+    ) =>
         _members.WriteBatchAsync(
             [
                 .. members.Select(m => new RowWrite(
@@ -37,7 +46,10 @@ public sealed class MemberRepository(ITableStore store)
                     clusterId,
                     FleetTables.RowKey(m.Key),
                     FleetJson.Write(m)
-                )),
+                )
+                {
+                    Replication = replication,
+                }),
             ],
             cancellationToken
         );

@@ -41,7 +41,9 @@ public sealed class RouteRepository(ITableStore store)
             var row = await _routes.FindRowAsync(clusterId, cancellationToken);
             var before = Newest(clusterId, row?.Value);
             var after = await decide(before) ?? before;
-            if (after is null || after == row?.Value)
+
+            // Records compare their lists by reference, so only the text shows that nothing has changed.
+            if (after is null || FleetJson.Write(after) == row?.Stored.Json)
             {
                 return before;
             }

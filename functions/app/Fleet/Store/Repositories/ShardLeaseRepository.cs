@@ -35,5 +35,9 @@ public sealed class ShardLeaseRepository(ITableStore store)
     public Task<string?> TrySaveAsync(int of, ShardLease lease, string? version, CancellationToken cancellationToken) =>
         _shards.TrySaveAsync(FleetTables.ShardsOf(of), ShardRow(lease.Shard), lease, version, cancellationToken);
 
+    /// <summary>The same for a lease that differs only in its heartbeat, which the store's replicas need not get.</summary>
+    public Task<string?> TryBeatAsync(int of, ShardLease lease, string version, CancellationToken cancellationToken) =>
+        _shards.TryBeatAsync(FleetTables.ShardsOf(of), ShardRow(lease.Shard), lease, version, cancellationToken);
+
     private static string ShardRow(int shard) => shard.ToString("D4", CultureInfo.InvariantCulture);
 }

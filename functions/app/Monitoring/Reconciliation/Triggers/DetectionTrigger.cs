@@ -57,7 +57,9 @@ public sealed class DetectionTrigger(
             })
             .ToList();
         var period = TimeSpan.FromMinutes(options.FailureDetectionPeriodBlockMinutes);
-        var isKnown = seen.Select(d => (d.Instance, d.Code))
+        var isKnown = DetectionTransitions
+            .WithRecovering(cluster.State, seen)
+            .Select(d => (d.Instance, d.Code))
             .ToHashSet()
             .SetEquals(cluster.State.Detections.Select(d => (d.Instance, d.Code)));
         if (isKnown && !seen.Any(d => Detection.IsToBeAnnounced(cluster.State, d, period, now)))

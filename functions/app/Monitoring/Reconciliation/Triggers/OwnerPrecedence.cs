@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;
@@ -6,7 +7,13 @@ namespace Ham4Db.Functions.Monitoring;
 /// Without the shared store, every manager monitors every cluster. The one that had the cluster before goes first, or
 /// each of them would open the same recovery and run its hooks. The locks on the servers keep such a race safe.
 /// </summary>
-public sealed class OwnerPrecedence(MonitoredCluster cluster, FleetStore store, TimeProvider time)
+public sealed class OwnerPrecedence(
+    MonitoredCluster cluster,
+    FleetStore store,
+    AlertPrecedence alerts,
+    Ham4DbOptions options,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan SameOccasion = TimeSpan.FromSeconds(30);
@@ -20,10 +27,17 @@ public sealed class OwnerPrecedence(MonitoredCluster cluster, FleetStore store, 
     private bool _hasActed;
 
     /// <summary>Whether the other manager is expected to raise the alerts, so that one failure pages once.</summary>
-    public bool LeavesAlerts => IsDeputy && !_hasActed && time.GetElapsedTime(_takenAt) < AlertDelay;
+    public bool LeavesAlerts =>
+        IsDeputy
+        && (
+            (HasReceivers && alerts.IsLeftToAnother(cluster.Id))
+            || (!_hasActed && time.GetElapsedTime(_takenAt) < AlertDelay)
+        );
 
     /// <summary>Whether this manager monitors the cluster only because it cannot reach the shared store.</summary>
     public bool IsDeputy => _takenWithoutStore is not null && _takenWithoutStore == store.DetachedSince;
+
+    private bool HasReceivers => options.Webhooks.Count > 0 || options.RunProcessHooks;
 
     /// <summary>Notes that this manager has started a recovery, and so has to report its cause.</summary>
     public void NoteRecovery() => _hasActed = true;

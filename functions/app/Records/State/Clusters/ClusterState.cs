@@ -76,6 +76,10 @@ public sealed record ClusterState : StoredRecord
     /// <summary>Alias by ClusterNameToAlias that the cluster had under the name of an earlier primary: who knows it by that goes on to. Empty for none.</summary>
     public string FormerAlias { get; init; } = "";
 
+    /// <summary>The latest incident, which may have ended; see <see cref="FindIncident"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Incident? Incident { get; init; }
+
     /// <summary>Active detections.</summary>
     public IReadOnlyList<Detection> Detections { get; init; } = [];
 
@@ -100,6 +104,17 @@ public sealed record ClusterState : StoredRecord
         && (Term?.Epoch ?? 0) < recovery.Epoch
         && Demoted.Any(demoted => demoted.Key == recovery.Failed && demoted.RecoveryUid == recovery.Uid)
             ? Unsettled
+            : null;
+
+    /// <summary>The incident that is open. It ends after a minute without a detection or a recovery of its own.</summary>
+    public Incident? FindIncident(DateTimeOffset now) =>
+        Incident is { } latest
+        && (
+            Detections.Count > 0
+            || ActiveRecovery?.IncidentId == latest.Id
+            || (now - latest.ActiveAt).Duration() < TimeSpan.FromMinutes(1)
+        )
+            ? latest
             : null;
 
     /// <summary>The site of a server.</summary>

@@ -16,6 +16,9 @@ public sealed record ManagerRecord(string Name, string Address, long Beat, DateT
     /// <summary>How many managers were running at this sign of life, itself included; 0 from an earlier release.</summary>
     public int Running { get; init; }
 
+    /// <summary>It reads the store's unlogged rows. An earlier release does not, and would miss the heartbeats there.</summary>
+    public bool ReadsUnloggedRows { get; init; }
+
     /// <summary>Its certificates whose renewal is overdue.</summary>
     public IReadOnlyList<ExpiringCertificate> ExpiringCertificates { get; init; } = [];
 

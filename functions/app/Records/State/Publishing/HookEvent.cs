@@ -10,6 +10,9 @@ public sealed record HookEvent(string Id, string Point, DateTimeOffset At, HookF
     /// <summary>The quiet period of detections hides this event, except from endpoints that track incidents.</summary>
     public bool IsQuiet { get; init; }
 
+    /// <summary>It reports an attempt that is no news within its incident.</summary>
+    public bool IsFurtherAttempt { get; init; }
+
     /// <summary>Address of the instance that it is about; empty for none.</summary>
     public string Subject => Address(Fields.FailedHost, Fields.FailedPort);
 

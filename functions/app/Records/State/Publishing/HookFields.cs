@@ -96,6 +96,9 @@ public sealed record HookFields
     /// <summary>Id of the cluster, which stays when its primary changes.</summary>
     public string ClusterId { get; init; } = "";
 
+    /// <summary>The same in all events and recoveries of one incident; null for planned work.</summary>
+    public string? IncidentId { get; init; }
+
     /// <summary>The cluster's epoch, which orders its events; null in events of earlier releases.</summary>
     public long? Epoch { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
 
@@ -8,6 +9,10 @@ public sealed record RecoveryRecord : StoredRecord
 {
     /// <summary>Unique id.</summary>
     public required string Uid { get; init; }
+
+    /// <summary>Its <see cref="Incident"/>; null for planned work and for recoveries of earlier releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? IncidentId { get; init; }
 
     /// <summary>The cluster.</summary>
     public required string ClusterId { get; init; }
@@ -96,6 +101,12 @@ public sealed record RecoveryRecord : StoredRecord
 
     /// <summary>It was left open, and ended by the recovery that followed it.</summary>
     public bool IsAbandoned => Errors.Contains(Abandoned);
+
+    /// <summary>Part of the error of a recovery that did not get the locks.</summary>
+    internal const string Rival = ": another manager is changing the primary of ";
+
+    /// <summary>Whether it changed nothing, because another manager was quicker.</summary>
+    public bool HasLostToRival() => Errors.Any(error => error.Contains(Rival, StringComparison.Ordinal));
 
     /// <summary>What remains of it among the decisions once it has ended.</summary>
     public RecentRecovery AsRecent(RecoveryStatus status) => new(Uid, Kind, Failed, StartedAt, status) { Code = Code };
