@@ -5,7 +5,7 @@ namespace Ham4Db.Simulator.Managers;
 
 /// <summary>
 /// A connection to a shared store on the managed cluster, with the search and the timeouts of the real store. Each
-/// write is a commit on the primary, and waits for a replica like any other.
+/// logged write is a commit on the primary, and waits for a replica like any other.
 /// </summary>
 internal sealed class ClusterStore(World world, Tables tables, SimProcess process)
     : SimStore(world, tables),
@@ -19,6 +19,7 @@ internal sealed class ClusterStore(World world, Tables tables, SimProcess proces
 
     private Task<Server> _current = Task.FromResult(FindWritable(world, process) ?? throw Unavailable());
     private TimeSpan _lostAt;
+    private bool _hasStopped;
 
     public Task<bool> IsOnAsync(ServerMark mark, CancellationToken ct) => ReadAsync(() => true, ct).AsTask();
 
@@ -56,7 +57,35 @@ internal sealed class ClusterStore(World world, Tables tables, SimProcess proces
         throw Unavailable();
     }
 
-    private static StoreUnavailableException Unavailable() => new("No server of the store accepts writes.");
+    // It needs no replica, but it waits for the lock of a commit that does.
+    protected override async Task<T> CommitUnloggedAsync<T>(Func<T> write, CancellationToken cancellationToken)
+    {
+        var server = await FindCurrentAsync(cancellationToken);
+        var call = new Call<Outcome<T>?>(World.Network, process, server);
+        var reply = await call.SendAsync(Commit, WriteTimeout, cancellationToken);
+        if (reply.Value is { } outcome)
+        {
+            return outcome.Value;
+        }
+
+        Leave(server);
+        throw Unavailable();
+
+        void Commit(Action<Outcome<T>?> answer)
+        {
+            if (Rows.WaitingCommits.Count > 0 || server.Host.IsDiskFull)
+            {
+                CommitLogged(server, write, answer);
+            }
+            else
+            {
+                answer(server.IsWritable ? new(write()) : null);
+            }
+        }
+    }
+
+    private static StoreUnavailableException Unavailable(bool isRefused = false) =>
+        new("No server of the store accepts writes.") { IsRefused = isRefused };
 
     private static Server? FindWritable(World world, SimProcess process) =>
         world.Servers.Find(server =>
@@ -68,6 +97,11 @@ internal sealed class ClusterStore(World world, Tables tables, SimProcess proces
         if (_current.IsCompleted)
         {
             return await _current;
+        }
+
+        if (_hasStopped)
+        {
+            throw Unavailable(isRefused: true);
         }
 
         var left = Patience - (World.Now - _lostAt);
@@ -90,6 +124,8 @@ internal sealed class ClusterStore(World world, Tables tables, SimProcess proces
         if (_current.IsCompleted && _current.Result == server)
         {
             _lostAt = World.Now;
+            _hasStopped =
+                server.Listening is null && server.Host.Responds && World.Network.Connects(process.Host, server.Host);
             _current = SearchAsync();
         }
     }
@@ -114,26 +150,35 @@ internal sealed class ClusterStore(World world, Tables tables, SimProcess proces
     private async Task<Outcome<T>?> TryCommitAsync<T>(Server server, Func<T> write, CancellationToken cancellationToken)
     {
         var call = new Call<Outcome<T>?>(World.Network, process, server);
-        return (await call.SendAsync(Commit, WriteTimeout, cancellationToken)).Value;
+        return (
+            await call.SendAsync(answer => CommitLogged(server, write, answer), WriteTimeout, cancellationToken)
+        ).Value;
+    }
 
-        void Commit(Action<Outcome<T>?> answer)
+    private void CommitLogged<T>(Server server, Func<T> write, Action<Outcome<T>?> answer)
+    {
+        if (!server.IsWritable)
         {
-            if (!server.IsWritable)
+            answer(null);
+            return;
+        }
+
+        Rows.WaitingCommits.Add(answer);
+        server.ClientsDisconnected += Disconnect;
+        server.Insert(row: 0, End);
+
+        void Disconnect() => End(isCommitted: false);
+
+        void End(bool isCommitted)
+        {
+            Rows.WaitingCommits.Remove(answer);
+            server.ClientsDisconnected -= Disconnect;
+            if (isCommitted)
             {
-                answer(null);
-                return;
+                Rows.MoveTo(server.Host.Name);
             }
 
-            server.ClientsDisconnected += Disconnect;
-            server.Insert(row: 0, End);
-
-            void Disconnect() => End(isCommitted: false);
-
-            void End(bool isCommitted)
-            {
-                server.ClientsDisconnected -= Disconnect;
-                answer(isCommitted ? new(write()) : null);
-            }
+            answer(isCommitted ? new(write()) : null);
         }
     }
 

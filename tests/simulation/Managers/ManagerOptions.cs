@@ -15,7 +15,10 @@ internal static class ManagerOptions
         return defaults with
         {
             DataFolder = dataFolder,
-            Storage = setup.Managers > 1 ? "mysql://store/ham4db" : "sqlite",
+            Storage =
+                setup.Managers > 1
+                    ? $"mysql://ham4db@{(setup.HostsStore ? $"{seed.Key()}" : "store")}/ham4db"
+                    : "sqlite",
             DiscoverySeeds = [$"{seed.Key().Engine}:{seed.Key()}"],
             HostnameResolveMethod = "none",
             MySQLHostnameResolveMethod = "none",

@@ -10,6 +10,8 @@ internal abstract class SimStore(World world, Tables tables) : ITableStore, ICha
 
     protected World World => world;
 
+    protected Tables Rows => tables;
+
     /// <summary>How long a write that is accepted now takes.</summary>
     protected TimeSpan WriteTime =>
         TimeSpan.FromTicks(Math.Max((tables.StalledUntil - world.Now).Ticks, 0)) + world.Scheduler.Between(0.2, 3);
@@ -49,6 +51,10 @@ internal abstract class SimStore(World world, Tables tables) : ITableStore, ICha
 
     protected abstract Task<T> CommitAsync<T>(Func<T> write, CancellationToken cancellationToken);
 
+    /// <summary>Commits what need not reach a replica.</summary>
+    protected virtual Task<T> CommitUnloggedAsync<T>(Func<T> write, CancellationToken cancellationToken) =>
+        CommitAsync(write, cancellationToken);
+
     private async Task<string> WriteGroupAsync(
         string table,
         IReadOnlyList<RowWrite> writes,
@@ -56,7 +62,10 @@ internal abstract class SimStore(World world, Tables tables) : ITableStore, ICha
     )
     {
         world.TellStoreWrite(table, writes[0].RowKey.Length);
-        var (etag, conflict) = await CommitAsync(() => tables.Write(table, writes), cancellationToken);
+        var write = () => tables.Write(table, writes);
+        var (etag, conflict) = writes.All(row => row.Replication == RowReplication.None)
+            ? await CommitUnloggedAsync(write, cancellationToken)
+            : await CommitAsync(write, cancellationToken);
         return conflict is null ? etag : throw conflict;
     }
 }
@@ -117,5 +126,8 @@ internal sealed class RemoteStore(World world, StoreServer server, SimProcess pr
     private static T Unwrap<T>(Reply<T> reply) =>
         reply.Failure is { } failure
             ? throw new StoreUnavailableException($"The store cannot be reached: {failure}.")
+            {
+                IsRefused = failure == CallFailure.Refused,
+            }
             : reply.Value!;
 }

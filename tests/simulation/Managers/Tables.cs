@@ -9,12 +9,37 @@ internal sealed class Tables
 
     private Dictionary<string, SortedList<(string Partition, string Row), StoredRow>> _tables = [];
     private List<RowChange> _changes = [];
+    private readonly List<(string Table, StoredRow Row)> _hidden = [];
     private long _versions;
 
     public long Position => _changes.Count;
 
     /// <summary>Requests are accepted, and wait until this time.</summary>
     public TimeSpan StalledUntil { get; set; }
+
+    /// <summary>The server of the cluster that the store was last found on.</summary>
+    public string? Server { get; private set; }
+
+    /// <summary>The commits on that server that hold the store's lock while they wait for a replica.</summary>
+    public HashSet<object> WaitingCommits { get; } = [];
+
+    /// <summary>Another server has none of the unlogged versions.</summary>
+    public void MoveTo(string server)
+    {
+        if (Server is not null && Server != server)
+        {
+            foreach (var (table, row) in _hidden)
+            {
+                RowsOf(table)[(row.PartitionKey, row.RowKey)] = row;
+                _changes.Add(new RowChange(_changes.Count + 1, table.ToLowerInvariant(), row.PartitionKey, row.RowKey));
+            }
+
+            _hidden.Clear();
+            WaitingCommits.Clear();
+        }
+
+        Server = server;
+    }
 
     public StoredRow? Get(string table, string partitionKey, string rowKey) =>
         RowsOf(table).GetValueOrDefault((partitionKey, rowKey));
@@ -48,7 +73,7 @@ internal sealed class Tables
         return (etag, null);
     }
 
-    public void Clear() => (_tables, _changes) = ([], []);
+    public void Clear() => Replace([], []);
 
     /// <returns>An action that puts the present content back.</returns>
     public Action TakeBackup()
@@ -58,7 +83,32 @@ internal sealed class Tables
             table => new SortedList<(string, string), StoredRow>(table.Value, Order)
         );
         var changes = _changes.ToList();
-        return () => (_tables, _changes) = (tables, changes);
+        return () => Replace(tables, changes);
+    }
+
+    private void Replace(Dictionary<string, SortedList<(string, string), StoredRow>> tables, List<RowChange> changes)
+    {
+        (_tables, _changes) = (tables, changes);
+        _hidden.Clear();
+    }
+
+    private void KeepLoggedVersion(string table, RowWrite write)
+    {
+        var index = _hidden.FindIndex(hidden =>
+            (hidden.Table, hidden.Row.PartitionKey, hidden.Row.RowKey) == (table, write.PartitionKey, write.RowKey)
+        );
+        if (write.Replication == RowReplication.Full && index >= 0)
+        {
+            _hidden.RemoveAt(index);
+        }
+        else if (
+            write.Replication != RowReplication.Full
+            && index < 0
+            && Get(table, write.PartitionKey, write.RowKey) is { } row
+        )
+        {
+            _hidden.Add((table, row));
+        }
     }
 
     private static int Compare((string Partition, string Row) one, (string Partition, string Row) other)
@@ -92,6 +142,7 @@ internal sealed class Tables
 
     private string Apply(string table, RowWrite write)
     {
+        KeepLoggedVersion(table, write);
         _changes.Add(new RowChange(_changes.Count + 1, table.ToLowerInvariant(), write.PartitionKey, write.RowKey));
         if (write.Kind == WriteKind.Delete)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using Ham4Db.Simulator.Commands;
 using Ham4Db.Simulator.Scenarios;
 using Xunit;
@@ -17,9 +18,19 @@ public sealed class KeptScenarioTests(SharedPlayer shared) : IClassFixture<Share
     {
         var scenario = Scenario.Read(Sources.PathOf($"kept/{file}"));
 
-        Assert.All(Enumerable.Range(1, LongMatrix.IsWanted ? 6 : 2), seed =>
-            Assert.Empty(shared.Player.Play(scenario with { Seed = seed }).Violations)
-        );
+        // A timing that is a known failure is played as one.
+        var known = KnownFailure
+            .All.Select(failure => TextOf(Scenario.Read(Sources.PathOf($"known/{failure.File}"))))
+            .ToList();
+        var timings = Enumerable
+            .Range(1, 20)
+            .Select(seed => scenario with { Seed = seed })
+            .Where(timing => !known.Contains(TextOf(timing)))
+            .Take(LongMatrix.IsWanted ? 6 : 2);
+
+        Assert.All(timings, timing => Assert.Empty(shared.Player.Play(timing).Violations));
+
+        static string TextOf(Scenario round) => JsonSerializer.Serialize(round, Scenario.Json);
     }
 
     // The judge allows a failover 20 s, in which the other manager would have acted anyway.
