@@ -131,6 +131,57 @@ public sealed class RebuildGuardTests
             };
     }
 
+    [Fact]
+    public async Task A_copy_that_fills_the_disk_is_deleted_and_can_be_repeated_when_there_is_room()
+    {
+        await using var disk = await SmallDisk.CreateAsync(1024, Token);
+        await using var topology = await Topology.StartAsync(
+            new()
+            {
+                Layout = new([-1, 0]),
+                SemiSync = false,
+                Folder = Path.Combine(disk.Folder, "servers"),
+            },
+            Token
+        );
+        var server = topology.Servers[1];
+        await using var donorHost = await MySqlAgent.StartAsync(topology.Primary);
+        await using var host = await MySqlAgent.StartAsync(server);
+        donorHost.Kill();
+        host.Kill();
+        var options = OptionsOf(server);
+        await using var donor = await RunningAgent.StartAsync(OptionsOf(topology.Primary));
+        await using var agent = await RunningAgent.StartAsync(options);
+        var room = Path.Combine(disk.Folder, "room");
+        await File.WriteAllBytesAsync(room, new byte[6 << 20], Token);
+        disk.Fill();
+        File.Delete(room);
+
+        var failed = await agent.ActAsync(Copy("first"));
+
+        // Either the agent or the copying program notices it first.
+        Assert.Matches("is full, so the copy was deleted|No space left", failed.Message);
+        Assert.False(Directory.Exists(Path.Combine(options.Database.MySql.WorkFolder, "ham4db-copy")));
+        disk.Free();
+        await agent.SucceedAsync(Copy("second"));
+
+        ActRequest Copy(string order) =>
+            new()
+            {
+                Action = Action.Copy,
+                Order = order,
+                SourceHost = topology.Primary.Host,
+                SourcePort = topology.Primary.Port,
+                Rebuild = new()
+                {
+                    DonorAgentHost = "127.0.0.1",
+                    DonorAgentPort = donor.Ports.Grpc,
+                    Offer = donor.Part<BackupDonor>().Offer(),
+                    Confirmed = true,
+                },
+            };
+    }
+
     private static AgentOptions OptionsOf(DatabaseServer server) =>
         AgentOptionsReader.Read(Path.Combine(server.Folder, "agent.json")) with
         {
