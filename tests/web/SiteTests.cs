@@ -29,10 +29,12 @@ public sealed class SiteTests(Chromium chromium)
         var (page, sites) = (visit.Page, visit.Page.GetByRole(AriaRole.Region, new() { Name = "Sites" }));
         var dialog = page.GetByRole(AriaRole.Dialog);
 
+        // Of two equal servers, the one with the lower address leads its site.
+        var (leader, follower) = fleet.Topology.Servers[2].Port < fleet.Topology.Servers[3].Port ? (2, 3) : (3, 2);
         await visit.ChooseActionAsync("Zones and sites");
         await Assertions.Expect(visit.Confirm("Save this server")).ToBeVisibleAsync();
         Assert.Empty(await Accessibility.CheckAsync(page));
-        foreach (var server in new[] { 2, 3 })
+        foreach (var server in new[] { leader, follower })
         {
             await dialog.GetByRole(AriaRole.Combobox).SelectOptionAsync($"{fleet.Key(server)}");
             await dialog.GetByLabel("Site", new() { Exact = true }).FillAsync("dr");
@@ -41,10 +43,10 @@ public sealed class SiteTests(Chromium chromium)
         }
 
         await page.Keyboard.PressAsync("Escape");
-        await Assertions.Expect(sites).ToContainTextAsync($"Follows the primary through {fleet.Key(2)}");
-        await Assertions.Expect(page.Locator($"[data-instance='{fleet.Key(3)}']")).ToContainTextAsync("site dr");
+        await Assertions.Expect(sites).ToContainTextAsync($"Follows the primary through {fleet.Key(leader)}");
+        await Assertions.Expect(page.Locator($"[data-instance='{fleet.Key(follower)}']")).ToContainTextAsync("site dr");
         await Assertions
-            .Expect(page.Locator($"[data-instance='{fleet.Key(2)}']"))
+            .Expect(page.Locator($"[data-instance='{fleet.Key(leader)}']"))
             .ToContainTextAsync("intermediate", new() { IgnoreCase = true });
         await visit.PictureAsync("live-sites");
 
@@ -55,7 +57,7 @@ public sealed class SiteTests(Chromium chromium)
 
         await Assertions.Expect(dialog).ToContainTextAsync("succeeded", Patiently);
         await Assertions.Expect(sites.Locator("li").First).ToContainTextAsync("dractive");
-        Assert.Equal(0, await fleet.Topology.Servers[2].QueryAsync<int>("SELECT @@read_only", Token));
+        Assert.Equal(0, await fleet.Topology.Servers[leader].QueryAsync<int>("SELECT @@read_only", Token));
         Assert.Equal([], visit.Problems);
     }
 
