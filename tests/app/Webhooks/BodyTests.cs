@@ -124,6 +124,24 @@ public sealed class BodyTests
             };
     }
 
+    [Theory]
+    [InlineData("error", "shop: db1:3306 responds again and was not replaced")]
+    [InlineData("critical", "shop: recovery of db1:3306 FAILED", "db1:3306 could not be made writable.")]
+    public void A_recovery_that_gave_way_to_its_server_is_critical_only_with_another_error(
+        string severity,
+        string summary,
+        params string[] others
+    )
+    {
+        var hook = Hooks.Event(HookPoint.PostUnsuccessfulFailover);
+        var fields = hook.Fields with { Errors = ["db1:3306 responds again; no replica was promoted.", .. others] };
+
+        var body = WebhookBody.Of(new() { Format = "pagerduty", RoutingKey = "r0" }, hook with { Fields = fields });
+
+        var payload = Read(body).GetProperty("payload");
+        Assert.Equal((severity, summary), (Text(payload, "severity"), Text(payload, "summary")));
+    }
+
     [Fact]
     public void Teams_gets_an_adaptive_card()
     {

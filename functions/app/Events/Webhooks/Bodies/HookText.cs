@@ -21,6 +21,8 @@ internal static class HookText
                 HookPoint.PostIntermediateFailover =>
                     $"{cluster}: replicas of {hook.Subject} replicate from {successor} now",
                 HookPoint.PostFailover => $"{cluster}: {hook.Subject} was repaired",
+                HookPoint.PostUnsuccessfulFailover when HasReturned(hook) =>
+                    $"{cluster}: {hook.Subject} responds again and was not replaced",
                 HookPoint.PostUnsuccessfulFailover => $"{cluster}: recovery of {hook.Subject} FAILED",
                 HookPoint.PostTakePrimary => $"{cluster}: {successor} has changed places with {hook.Subject}",
                 HookPoint.HealthChanged => $"{cluster} is {(fields.Health == "atRisk" ? "at risk" : fields.Health)}",
@@ -38,7 +40,7 @@ internal static class HookText
         hook.Point switch
         {
             HookPoint.Detection or HookPoint.ProtectionLost => HookSeverity.Warning,
-            HookPoint.PostUnsuccessfulFailover => HookSeverity.Bad,
+            HookPoint.PostUnsuccessfulFailover => HasReturned(hook) ? HookSeverity.Warning : HookSeverity.Bad,
             HookPoint.Test => HookSeverity.Neutral,
             HookPoint.HealthChanged when hook.Fields.Health == "down" => HookSeverity.Bad,
             HookPoint.HealthChanged => hook.Fields.Health == "healthy" ? HookSeverity.Good : HookSeverity.Warning,
@@ -67,6 +69,10 @@ internal static class HookText
         ];
         return [.. all.Where(fact => fact.Value.Length > 0).Select(fact => (fact.Name, Short(fact.Value)))];
     }
+
+    // A failover gives way to a primary that returns, as after a reboot. That needs nobody at night.
+    private static bool HasReturned(HookEvent hook) =>
+        hook.Fields.Errors is [var only] && only.StartsWith($"{hook.Subject} responds again", StringComparison.Ordinal);
 
     private static string Short(string text)
     {
