@@ -66,7 +66,9 @@ public sealed class QuietGuestTests(Supplies supplies)
         var before = await ReadLogSizeAsync(lab);
         var idle = Stopwatch.StartNew();
         List<int> connections = [];
-        while (idle.Elapsed < TimeSpan.FromMinutes(1))
+
+        // PostgreSQL logs whole pages after each checkpoint, so only a whole checkpoint interval shows its rate.
+        while (idle.Elapsed < TimeSpan.FromMinutes(lab.IsPostgreSql ? 5 : 1))
         {
             var sessions = await lab.QueryAsync(
                 "db1",
