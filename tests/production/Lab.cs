@@ -147,7 +147,7 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
     private async Task<string> DescribeAsync()
     {
         const string Report =
-            "echo \"--- $HOSTNAME\"; journalctl -q -n 15 -u ham4db -u ham4db-agent; [ $HOSTNAME != m1 ] || { ham4db status; ham4db recoveries; }";
+            "echo \"--- $HOSTNAME\"; journalctl -q -n 15 -u ham4db -u ham4db-agent; journalctl -q -u mysql -u mariadb | grep ERROR | tail -n 5; [ $HOSTNAME != m1 ] || { ham4db status; ham4db recoveries; }";
         var reports = await Task.WhenAll(_hosts.Select(host => TryAsync("run", host, Report)));
         return string.Concat(reports.Select(report => report.Output));
     }
