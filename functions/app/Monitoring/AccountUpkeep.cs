@@ -28,7 +28,7 @@ public sealed partial class AccountUpkeep(
     private readonly ConcurrentDictionary<InstanceKey, long> _triedAt = new();
 
     /// <summary>Whether Ham4Db knows a server's accounts. A change of the setup exchanges them itself.</summary>
-    public bool Covers(InstanceKey key) =>
+    private bool Covers(InstanceKey key) =>
         options.Stored.AccountsOf(key) is not null
         && options.Stored.ClusterOf(key.Host) is { Run.State: not SetupState.Running };
 

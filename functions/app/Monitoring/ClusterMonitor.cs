@@ -106,9 +106,10 @@ public sealed class ClusterMonitor(
                 : _ticksWaited + 1;
         }
 
-        if (cluster.Members.Any(setups.IsLockedOut))
+        // Urgent probes replace the rounds while a server responds only partly, and the watches may find out why.
+        if (cluster.Members.Any(member => member is { IsLastCheckValid: false, IsLastCheckPartial: true }))
         {
-            setups.Begin(cluster.Topology, cancellationToken);
+            BeginWatches(cancellationToken);
         }
 
         var state = await cluster.ReadStateAsync(isToAct: false, cancellationToken);
@@ -127,6 +128,14 @@ public sealed class ClusterMonitor(
         background.Observe(stalled.RunAsync(cancellationToken));
     }
 
+    private void BeginWatches(CancellationToken cancellationToken)
+    {
+        access.Begin(cluster.Topology, cancellationToken);
+        disks.Begin(cluster.Topology, cancellationToken);
+        setups.Begin(cluster.Topology, cancellationToken);
+        slots.Begin(cancellationToken);
+    }
+
     private async Task RunRoundAsync(
         IReadOnlyList<InstanceProbeState> due,
         DurableTaskClient client,
@@ -136,10 +145,7 @@ public sealed class ClusterMonitor(
         await probes.ProbeAsync(due, cancellationToken);
         await evaluation.RunAsync(client, cancellationToken);
         pseudoGtid.WriteIfDue(cluster.Topology, cancellationToken);
-        access.Begin(cluster.Topology, cancellationToken);
-        disks.Begin(cluster.Topology, cancellationToken);
-        setups.Begin(cluster.Topology, cancellationToken);
-        slots.Begin(cancellationToken);
+        BeginWatches(cancellationToken);
         if (_reconciling.IsCompleted)
         {
             _reconciling = LogFailureAsync(() =>

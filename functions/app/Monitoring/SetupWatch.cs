@@ -39,10 +39,6 @@ public sealed class SetupWatch(
         }
     }
 
-    /// <summary>While a server refuses the manager, urgent probes replace the rounds that start inspections.</summary>
-    public bool IsLockedOut(ClusterMember member) =>
-        member is { IsLastCheckValid: false, IsLastCheckPartial: true } && accounts.Covers(member.Key);
-
     private ServerSetup? SetupOf(ClusterMember member)
     {
         if (inspection.FromHeartbeat(member.Key) is not { } setup)
