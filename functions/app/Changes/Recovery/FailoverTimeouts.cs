@@ -39,8 +39,11 @@ public static class FailoverTimeouts
     /// <summary>The timeout of the full probes that a failover takes of all members.</summary>
     public static readonly TimeSpan Probe = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a failover lets the routers test their connections, while it isolates the old primary.</summary>
-    public static readonly TimeSpan RouterReach = TimeSpan.FromMilliseconds(250);
+    /// <summary>
+    /// How long a failover lets the routers test their connections, while it isolates the old primary. Only silence takes
+    /// that long, and a busy router that runs out of time would let an unreachable server be promoted.
+    /// </summary>
+    public static readonly TimeSpan RouterReach = TimeSpan.FromSeconds(1);
 
     /// <summary>The timeout of a ping or a fence request to a primary that this process has just found dead.</summary>
     public static readonly TimeSpan DeadPrimary = TimeSpan.FromMilliseconds(150);
