@@ -24,6 +24,28 @@ public sealed class CheckTests
     }
 
     [Fact]
+    public async Task A_cluster_that_a_manager_has_just_taken_over_is_checked_after_its_inspection()
+    {
+        const string Check = "/api/v2/clusters/c1/check";
+        await using var api = await FakeApi.StartAsync(
+            Check,
+            """{"alias":"shop","status":"fail","lines":[],"protection":{"isProtected":false,"lacks":[{"code":"not-observed","description":"Unknown.","remedy":"Wait.","servers":[]}]}}"""
+        );
+
+        var checking = CliRun.AskAsync(api.Address, "check", "c1");
+        while (api.Asked.Count(path => path == Check) < 2 && !checking.IsCompleted)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(20), TestContext.Current.CancellationToken);
+        }
+
+        api.Add(Check, """{"alias":"shop","status":"pass","lines":[],"protection":{"isProtected":true,"lacks":[]}}""");
+        var run = await checking;
+
+        Assert.Equal(ExitCodes.Ok, run.ExitCode);
+        Assert.Contains("Protected.", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_manager_that_knows_no_cluster_does_not_pass()
     {
         await using var api = await FakeApi.StartAsync("/api/v2/clusters", "[]");

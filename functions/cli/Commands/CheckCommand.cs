@@ -7,6 +7,10 @@ namespace Ham4Db.Cli.Commands;
 /// <summary><c>check</c>: whether a failover would work now, and what it would lose.</summary>
 internal static class CheckCommand
 {
+    // A manager that has just taken a cluster over, as after a join or an upgrade, needs a few seconds to inspect it.
+    private static readonly TimeSpan InspectionPatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan AskEvery = TimeSpan.FromSeconds(1);
+
     public static Command Create(CliEnvironment environment)
     {
         var cluster = ClusterArgument.Create("The cluster; all clusters if omitted.", isOptional: true);
@@ -24,18 +28,39 @@ internal static class CheckCommand
             {
                 var ids = run.Parsed.GetValue(cluster) is { } named ? [named] : await ListAsync(run, cancellationToken);
                 var query = run.Parsed.GetValue(skipLogin) ? "?login=false" : "";
+                var began = run.Environment.Time.GetTimestamp();
                 List<ApiAnswer> answers = [];
                 foreach (var id in ids)
                 {
-                    answers.Add(
-                        await run.Api.GetAsync(ApiClient.Path("v2", "clusters", id, "check") + query, cancellationToken)
-                    );
+                    var path = ApiClient.Path("v2", "clusters", id, "check") + query;
+                    answers.Add(await CheckAsync(run, path, began, cancellationToken));
                 }
 
                 await ShowAsync(run, answers);
                 ThrowIfFailed(answers, run.Parsed.GetValue(strict));
             }
         );
+    }
+
+    private static async Task<ApiAnswer> CheckAsync(
+        CommandRun run,
+        string path,
+        long began,
+        CancellationToken cancellationToken
+    )
+    {
+        var time = run.Environment.Time;
+        while (true)
+        {
+            var answer = await run.Api.GetAsync(path, cancellationToken);
+            var isInspected = answer.Read<CheckModel>().Protection?.Lacks is not [{ Code: "not-observed" }];
+            if (isInspected || time.GetElapsedTime(began) >= InspectionPatience)
+            {
+                return answer;
+            }
+
+            await Task.Delay(AskEvery, time, cancellationToken);
+        }
     }
 
     private static async Task<List<string>> ListAsync(CommandRun run, CancellationToken cancellationToken)
