@@ -50,6 +50,8 @@ public sealed class PostgreSqlRecipeTests : IDisposable
         await host.RunAsync("ham4db switchover shop --to db2:5432");
         await host.ExpectAsync("order", "db2");
 
+        // A primary that fails before the first probe of its new timeline rejoins only with 'ham4db rebuild'.
+        await host.UntilAsync("ham4db topology shop", "… db2:5432 (db2) primary rw ok …");
         topology.Nodes[1].Kill();
         await host.UntilAsync("ham4db status", "… db2:5432 -> …, succeeded…");
         await host.UntilAsync("order", "db…");

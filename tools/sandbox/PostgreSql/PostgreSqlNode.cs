@@ -9,7 +9,9 @@ namespace Ham4Db.Topologies.PostgreSql;
 public class PostgreSqlNode : IDatabaseServer
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ReapTimeout = TimeSpan.FromSeconds(2);
     private readonly PostgreSqlInstallation _installation;
+    private int? _killed;
 
     internal PostgreSqlNode(PostgreSqlInstallation installation, int index, string folder, string host, int port)
     {
@@ -96,6 +98,7 @@ public class PostgreSqlNode : IDatabaseServer
             return;
         }
         var members = ProcessTree.Members(pid);
+        _killed = pid;
         ProcessTree.Signal(pid, ServerLauncher.SignalKill);
         while (members.Any(ProcessTree.IsAlive))
         {
@@ -212,6 +215,8 @@ public class PostgreSqlNode : IDatabaseServer
     /// <summary>Starts it and returns when it answers.</summary>
     public virtual async Task StartAsync(CancellationToken cancellationToken = default)
     {
+        // PostgreSQL refuses to start while its former postmaster is a zombie.
+        SpinWait.SpinUntil(() => _killed is not { } pid || ProcessTree.State(pid) is not 'Z', ReapTimeout);
         using var launched = await ServerLauncher.StartAsync(
             [
                 .. NetworkHost?.Enter ?? [],
