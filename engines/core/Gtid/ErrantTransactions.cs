@@ -51,9 +51,7 @@ public static class ErrantTransactions
         {
             (OracleGtidSet own, OracleGtidSet theirs, OracleGtidSet received) => Find(own, theirs, received, origins),
             (MariaDbGtidSet own, MariaDbGtidSet theirs, MariaDbGtidSet received) => Find(
-                own,
-                theirs,
-                received,
+                own.Subtract(theirs).Subtract(received).Union(Overtaken(own, member.Snapshot, source.Snapshot)),
                 origins
             ),
             // Beyond the end of the source's own timeline a replica is only seen later than its source was.
@@ -126,17 +124,21 @@ public static class ErrantTransactions
         return !unexplained.IsEmpty && origins.Any(o => o.ServerId.Length == 0) ? null : unexplained.ToString();
     }
 
-    static string? Find(
-        MariaDbGtidSet own,
-        MariaDbGtidSet theirs,
-        MariaDbGtidSet received,
-        List<InstanceSnapshot> origins
-    )
+    static string? Find(GtidSet extra, List<InstanceSnapshot> origins)
     {
         var known = origins.Select(o => o.ServerNumber).ToHashSet();
-        var unexplained = ((MariaDbGtidSet)own.Subtract(theirs).Subtract(received)).WithoutServers(known);
+        var unexplained = ((MariaDbGtidSet)extra).WithoutServers(known);
         return !unexplained.IsEmpty && known.Contains(0) ? null : unexplained.ToString();
     }
+
+    // Under gtid_strict_mode a replica's own transaction stops its applier, and a busy source passes its sequence number at once.
+    static GtidSet Overtaken(MariaDbGtidSet own, InstanceSnapshot replica, InstanceSnapshot source) =>
+        replica.Replication is { ApplierErrorNumber: > 0 } channel
+        && source.LogReplicaUpdates
+        && Read(source, source.BinlogState) is { IsEmpty: false }
+        && Read(replica, channel.AppliedGtidSet) is { IsEmpty: false } applied
+            ? own.MissingFromState(source.BinlogState, replica.ServerNumber).Subtract(applied)
+            : GtidSet.Empty(own.Kind);
 
     static GtidSet? Read(InstanceSnapshot snapshot, string text) =>
         GtidSet.TryParse(snapshot.GtidKind, text, out var set) ? set : null;

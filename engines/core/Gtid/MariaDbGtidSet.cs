@@ -116,14 +116,24 @@ public sealed class MariaDbGtidSet : GtidSet
     /// </summary>
     public MariaDbGtidSet BeyondState(string state)
     {
-        var logged = state
-            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .Select(ParseOne)
-            .ToLookup(last => last.Key, last => last.Value);
+        var logged = ParseState(state);
         return new(
             _domains.Where(own =>
                 logged[own.Key]
                     .Any(last => last.Servers.Overlaps(own.Value.Servers) && last.Sequence < own.Value.Sequence)
+            )
+        );
+    }
+
+    /// <summary>The positions of one server that a gtid_binlog_state does not include.</summary>
+    public MariaDbGtidSet MissingFromState(string state, long server)
+    {
+        var logged = ParseState(state);
+        return new(
+            _domains.Where(own =>
+                own.Value.Servers.All(id => id == server)
+                && !logged[own.Key]
+                    .Any(last => last.Servers.Overlaps(own.Value.Servers) && last.Sequence >= own.Value.Sequence)
             )
         );
     }
@@ -134,6 +144,12 @@ public sealed class MariaDbGtidSet : GtidSet
 
     /// <inheritdoc/>
     public override string ToString() => _text ??= string.Join(',', Each());
+
+    static ILookup<uint, Position> ParseState(string state) =>
+        state
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Select(ParseOne)
+            .ToLookup(last => last.Key, last => last.Value);
 
     static KeyValuePair<uint, Position> ParseOne(string text)
     {

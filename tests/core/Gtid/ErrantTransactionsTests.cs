@@ -76,6 +76,28 @@ public class ErrantTransactionsTests
         Assert.Equal(row[6], ErrantTransactions.Find(fleet.Topology, TestFleet.Key(3)));
     }
 
+    [Theory]
+    [InlineData("0-1-99", "0-1-500", "0-2-101")]
+    [InlineData("0-1-99", "0-2-40,0-1-500", "0-2-101")]
+    [InlineData("0-1-99", "0-2-101,0-1-500", "")]
+    [InlineData("0-2-101", "0-1-500", "")]
+    public void A_stopped_mariadb_replica_keeps_its_own_transaction_when_the_source_passes_it(
+        string applied,
+        string sourceState,
+        string expected
+    )
+    {
+        var fleet = TestFleet
+            .MariaDb()
+            .Executed("0-1-500", 1)
+            .Executed("0-2-101", 2)
+            .Received("0-1-500", 2)
+            .Snapshot([1], s => s with { BinlogState = sourceState, LogReplicaUpdates = true })
+            .Replication([2], r => r with { ApplierErrorNumber = 1950, AppliedGtidSet = applied });
+
+        Assert.Equal(expected, Errant(fleet));
+    }
+
     [Fact]
     public void A_primary_has_none_and_an_unknown_instance_is_unknown()
     {
