@@ -40,10 +40,11 @@ public sealed class SettingsTests(Supplies supplies)
             (await shop.RunAsync("m1", "ham4db set shop")).Split('\n')
         );
 
-        await (lab.IsPostgreSql ? ChangeAccessRulesAsync(lab, shop) : Task.CompletedTask);
+        await (lab.IsPostgreSql ? ChangeAccessRulesAsync(lab, shop) : ChangeAppliersAsync(lab, shop));
         await shop.SurviveAsync("new replica", async () =>
         {
             await shop.RunAsync("db4", "ham4db-agent join m1:3000 --token TOKEN");
+            await (lab.IsPostgreSql ? Task.CompletedTask : RefuseFiltersAsync(lab));
             await shop.RunAsync("m1", "ham4db replica add db4 --cluster shop");
             await shop.RunAsync("lb1", Manual.Commands.Single(line => line.Host == "lb1").Command);
             shop.Servers.Add("db4");
@@ -81,6 +82,24 @@ public sealed class SettingsTests(Supplies supplies)
             StringComparison.Ordinal
         );
         await Task.WhenAll(shop.Servers.Select(server => lab.RunAsync(server, $"grep -x '{Rule}' {Hba}")));
+    }
+
+    // A MariaDB replica refuses this setting while it replicates.
+    private static async Task ChangeAppliersAsync(Lab lab, Shop shop)
+    {
+        var name = lab.Engine == "mysql" ? "replica_parallel_workers" : "slave_parallel_threads";
+        await shop.SurviveAsync("appliers", () => shop.RunAsync("m1", $"ham4db set shop {name}=2"));
+        await AssertEverywhereAsync(shop, lab, name, "2");
+    }
+
+    private static async Task RefuseFiltersAsync(Lab lab)
+    {
+        var file = $"/etc/mysql/{lab.Engine}.conf.d/60-reports.cnf";
+        var restart = $"systemctl restart {lab.Engine}";
+        await lab.RunAsync("db4", $"printf '[mysqld]\\nreplicate_wild_do_table = shop.%%\\n' >{file}; {restart}");
+        var output = await lab.RefusedAsync("m1", "ham4db replica add db4 --cluster shop");
+        Assert.Contains("db4: Replication filters", output, StringComparison.Ordinal);
+        await lab.RunAsync("db4", $"rm {file}; {restart}");
     }
 
     private static async Task LowerLimitAsync(Lab lab, Shop shop)

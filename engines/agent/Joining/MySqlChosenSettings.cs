@@ -17,6 +17,9 @@ internal sealed partial class MySqlChosenSettings(MySqlHost host)
     // Otherwise the server would silently adjust a number that is out of range.
     private const string Strict = "SET SESSION sql_mode = 'STRICT_ALL_TABLES'";
 
+    // The errors with which a replica refuses a setting, such as slave_parallel_threads, while it replicates.
+    private static readonly int[] ReplicationMustStop = [1198, 3017, 3021, 3081, 3085];
+
     [GeneratedRegex(@"\A# Version (?<number>[0-9]{1,18}) ", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex VersionPattern { get; }
 
@@ -180,9 +183,11 @@ internal sealed partial class MySqlChosenSettings(MySqlHost host)
         }
         catch (ActionFailedException failure) when (failure.InnerException is MySqlException { Number: > 0 } refusal)
         {
-            var isReadOnly = refusal.ErrorCode == MySqlErrorCode.IncorrectGlobalLocalVariable;
-            return isReadOnly || refusal.Message.Contains(Trial, StringComparison.Ordinal)
-                ? !isReadOnly
+            var needsRestart =
+                refusal.ErrorCode == MySqlErrorCode.IncorrectGlobalLocalVariable
+                || ReplicationMustStop.Contains(refusal.Number);
+            return needsRestart || refusal.Message.Contains(Trial, StringComparison.Ordinal)
+                ? !needsRestart
                 : throw new ActionFailedException(
                     $"The server refuses the value of {name}: {failure.Message}",
                     refusal

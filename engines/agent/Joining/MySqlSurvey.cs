@@ -17,6 +17,20 @@ internal sealed class MySqlSurvey(MySqlHost host, Dictionary<string, string> run
         SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) FROM information_schema.TABLES
         WHERE ENGINE <> 'InnoDB' AND TABLE_SCHEMA NOT IN ({SystemSchemas}) LIMIT 3
         """;
+    private const string MySqlFilters = """
+        SELECT 1 FROM performance_schema.replication_applier_global_filters
+        WHERE FILTER_RULE <> '' AND FILTER_NAME <> 'REPLICATE_REWRITE_DB'
+        """;
+
+    private static readonly string[] MariaDbFilters =
+    [
+        "replicate_do_db",
+        "replicate_ignore_db",
+        "replicate_do_table",
+        "replicate_ignore_table",
+        "replicate_wild_do_table",
+        "replicate_wild_ignore_table",
+    ];
 
     // Without these, a replica cannot be promoted or cannot be reached, so no rolling restart could begin.
     private static readonly string[] NeededFirst =
@@ -67,10 +81,15 @@ internal sealed class MySqlSurvey(MySqlHost host, Dictionary<string, string> run
             answer.Changes.Add("start read-only");
         }
 
-        if (!request.Installs && answer.Problems.Count == 0)
+        if (request.Installs)
         {
+            answer.Problems.AddRange(await FindFiltersAsync(channels));
+        }
+        else if (answer.Problems.Count == 0)
+        {
+            answer.Obstacles.AddRange(await FindFiltersAsync(channels));
             answer.Obstacles.AddRange(FindObstacles(channels));
-            answer.Obstacles.AddRange(await FindLogObstaclesAsync(gtids.Stage));
+            answer.Obstacles.AddRange(await FindGtidObstaclesAsync(gtids.Stage));
             answer.PrivilegedAccounts.AddRange(await ReadPrivilegedAsync());
         }
 
@@ -120,16 +139,28 @@ internal sealed class MySqlSurvey(MySqlHost host, Dictionary<string, string> run
         {
             yield return "Replication is not running. See SHOW REPLICA STATUS there, and start it.";
         }
-
-        if (channels.Exists(channel => channel.HasFilters))
-        {
-            yield return "Replication filters leave rows out. Remove the replicate-* options, and copy the data again.";
-        }
     }
 
-    private async Task<List<string>> FindLogObstaclesAsync(GtidStage stage)
+    // A server that does not replicate yet shows its filters in no channel, and applies them as soon as it does.
+    private async Task<List<string>> FindFiltersAsync(List<Channel> channels)
     {
         List<string> obstacles = [];
+        var hasGlobalFilters = settings.IsMariaDb
+            ? MariaDbFilters.Any(name => running.GetValueOrDefault(name, "").Length > 0)
+            : await host.QueryAsync(MySqlFilters) is [_, ..];
+        if (channels.Exists(channel => channel.HasFilters))
+        {
+            obstacles.Add(
+                "Replication filters leave rows out. Remove the replicate-* options, and copy the data again."
+            );
+        }
+        else if (hasGlobalFilters)
+        {
+            obstacles.Add(
+                "Replication filters would leave rows out. Remove the replicate-* options, and restart the server."
+            );
+        }
+
         var status = settings.IsMariaDb || settings.Version < new Version(8, 2) ? "MASTER" : "BINARY LOG";
         if (
             await host.QueryAsync($"SHOW {status} STATUS") is [[_, _, var logged, var ignored, ..]]
@@ -138,6 +169,13 @@ internal sealed class MySqlSurvey(MySqlHost host, Dictionary<string, string> run
         {
             obstacles.Add("The binary log leaves databases out. Remove binlog-do-db and binlog-ignore-db.");
         }
+
+        return obstacles;
+    }
+
+    private async Task<List<string>> FindGtidObstaclesAsync(GtidStage stage)
+    {
+        List<string> obstacles = [];
 
         // Since MySQL 8.0.21, GTIDs reject no other statements.
         var risks = stage == GtidStage.Off ? await host.QueryAsync(NontransactionalTables) : [];

@@ -36,7 +36,7 @@ internal sealed class WorkRestart(RestartRequests requests, FleetStore store)
         {
             plan = await planAsync() with { Uid = uid };
         }
-        catch (OperationException exception)
+        catch (OperationException exception) when (exception.Error != OperationError.Invalid)
         {
             // The step before this one may have just restarted a server or its agent.
             throw SetupAttempt.NotYet(exception.Message);

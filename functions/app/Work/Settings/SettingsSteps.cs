@@ -46,6 +46,14 @@ internal sealed class SettingsSteps(
     // The hooks of a rolling restart patch hosts, which this change has not asked for.
     private async Task<RollingRestart> PlanRestartAsync(WorkStep<SettingsChange> work, List<JoinedHost> hosts)
     {
+        foreach (var host in hosts)
+        {
+            if (await checks.FindStartProblemAsync(host.Key, work.Cancellation) is { } problem)
+            {
+                throw OperationException.Invalid(problem);
+            }
+        }
+
         var whole = await checks.PlanAsync(work.Work.ClusterId, work.Caller.Actor, work.Cancellation);
         var steps = whole.Steps.Where(step =>
             step.Action != RestartAction.Hook && hosts.Exists(host => host.Key == step.Instance)

@@ -172,8 +172,12 @@ internal sealed class ClusterSteps(
             && topology.Members.GetValueOrDefault(key) is { IsLastCheckValid: false };
     }
 
-    private static string Describe(List<ProtectionLack> lacks) =>
-        string.Join(' ', lacks.Select(lack => $"{lack.Description} {lack.Remedy}").Distinct());
+    private static string Describe(List<ProtectionLack> lacks) => string.Join(' ', lacks.Select(Describe).Distinct());
+
+    private static string Describe(ProtectionLack lack) =>
+        lack.Servers.Count == 0
+            ? $"{lack.Description} {lack.Remedy}"
+            : $"{string.Join(", ", lack.Servers)}: {lack.Description} {lack.Remedy}";
 
     private static ClusterMember PrimaryOf(ClusterTopology topology) =>
         topology.Primary is { IsLastCheckValid: true, IsDemoted: false } primary
