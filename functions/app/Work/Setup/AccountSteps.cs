@@ -65,7 +65,17 @@ internal sealed class AccountSteps(
 
     public async Task UpdateAgentAsync(JoinedHost host, CancellationToken cancellationToken)
     {
-        var answer = await agents.AskAsync(host, new() { Step = SetupStep.SetupUpdateAgent }, cancellationToken);
+        SetupAnswer answer;
+        try
+        {
+            answer = await agents.AskAsync(host, new() { Step = SetupStep.SetupUpdateAgent }, cancellationToken);
+        }
+        catch (InstanceUnreachableException exception) when (exception.Failure.Kind == ProbeFailureKind.Refused)
+        {
+            // The agent restarts to read its new accounts, so a closed port is no fault yet.
+            throw SetupAttempt.NotYet($"Waiting for ham4db-agent to start on {host.Name}.");
+        }
+
         if (answer.Problems is [var problem, ..])
         {
             throw SetupAttempt.NotYet(SetupAgents.Describe(host, problem));

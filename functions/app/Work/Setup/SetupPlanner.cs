@@ -173,6 +173,11 @@ internal sealed partial class SetupPlanner(
             plan.Refusals.AddRange(RebuildRules.WhyNeeded(topology, key));
         }
 
+        if (topology.Primary?.Key.Host == host)
+        {
+            plan.Refusals.Add($"Run 'ham4db switchover {plan.Name}' first.");
+        }
+
         if (plan.Hosts.Count(other => other != host) < 3)
         {
             plan.Notes.Add(
