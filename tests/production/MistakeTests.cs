@@ -1,8 +1,12 @@
+using System.Diagnostics;
+
 namespace Ham4Db.Production.Tests;
 
 /// <summary>What a DBA does to a protected cluster without thinking of Ham4Db, under writes.</summary>
 public sealed class MistakeTests(Supplies supplies)
 {
+    private const string SynchronizedSlots =
+        "SELECT slot_name FROM pg_replication_slots WHERE synced AND NOT temporary";
     private const string Receiver = """
         cat >/root/receiver.py <<'END'
         import http.server, json
@@ -89,6 +93,83 @@ public sealed class MistakeTests(Supplies supplies)
             "io.ham4db.protection-lost\nio.ham4db.protection-restored",
             await lab.RunAsync("m1", "cat /root/events")
         );
+    }
+
+    [LongFact]
+    public async Task PostgreSQL_survives_a_forgotten_tablespace_a_reset_and_hardening_and_keeps_a_failover_slot()
+    {
+        await using var lab = new Lab(supplies, "postgresql");
+        using var shop = new Shop(lab) { WaitsForever = true };
+        await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+
+        await shop.SurviveAsync("tablespace", () => ForgetTablespaceAsync(lab, shop));
+        await shop.SurviveAsync("RESET ALL", () => ResetSettingsAsync(lab, shop));
+        await lab.QueryAsync("db1", "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC");
+        await shop.SurviveAsync("slots", () => SynchronizeSlotsAsync(lab, shop));
+        await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+
+        await UntilSynchronizedAsync(lab, shop);
+    }
+
+    private static async Task ForgetTablespaceAsync(Lab lab, Shop shop)
+    {
+        const string Create = "install -d -o postgres -m700 /srv/fast";
+        await lab.RunAsync("db1", Create);
+        await lab.RunAsync("db2", Create);
+        await lab.QueryAsync("db1", "CREATE TABLESPACE fast LOCATION '/srv/fast'");
+        await lab.UntilAsync("m1", "{ ham4db status shop || true; } | tr -s '\\n ' ' ' | grep 'ham4db start db3:5432'");
+        var refusal = await lab.RefusedAsync("m1", "ham4db start db3:5432");
+        Assert.Contains("/srv/fast", refusal, StringComparison.Ordinal);
+        await lab.RunAsync("db3", Create);
+        await shop.RunAsync("m1", "ham4db start db3:5432");
+    }
+
+    private static async Task ResetSettingsAsync(Lab lab, Shop shop)
+    {
+        await lab.QueryAsync("db1", "ALTER SYSTEM RESET ALL; SELECT pg_reload_conf()");
+        await lab.QueryAsync(
+            "db1",
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'ham4db_manager_a'"
+        );
+        await lab.UntilAsync("m1", "{ ham4db status shop || true; } | tr -s '\\n ' ' ' | grep -- '--acknowledgers 1'");
+        await shop.RunAsync("m1", "ham4db desired shop --acknowledgers 1");
+    }
+
+    // These are the steps of docs/postgresql.md.
+    private static async Task SynchronizeSlotsAsync(Lab lab, Shop shop)
+    {
+        const string Set = "ham4db set shop wal_level=logical hot_standby_feedback=on sync_replication_slots=on";
+        Assert.Contains("needs a primary_slot_name", await lab.RefusedAsync("m1", Set), StringComparison.Ordinal);
+        foreach (var standby in new[] { "db2", "db3" })
+        {
+            await lab.QueryAsync("db1", $"SELECT pg_create_physical_replication_slot('{standby}', true)");
+            await lab.QueryAsync(standby, $"ALTER SYSTEM SET primary_slot_name = '{standby}'; SELECT pg_reload_conf()");
+        }
+
+        await shop.RunAsync("m1", Set);
+        await lab.QueryAsync(
+            await shop.FindPrimaryAsync(),
+            "SELECT pg_create_logical_replication_slot('reports', 'test_decoding', failover => true)"
+        );
+        await UntilSynchronizedAsync(lab, shop);
+    }
+
+    // PostgreSQL completes a synchronization only after the subscriber has advanced.
+    private static async Task UntilSynchronizedAsync(Lab lab, Shop shop)
+    {
+        var primary = await shop.FindPrimaryAsync();
+        var waited = Stopwatch.StartNew();
+        foreach (var standby in shop.Servers.Except([primary]))
+        {
+            while (await lab.QueryAsync(standby, SynchronizedSlots) != "reports")
+            {
+                Assert.True(waited.Elapsed < TimeSpan.FromMinutes(2), $"{standby} has not synchronized the slot.");
+                await lab.QueryAsync(primary, "SELECT pg_replication_slot_advance('reports', pg_current_wal_lsn())");
+                await Task.Delay(TimeSpan.FromSeconds(2), TestContext.Current.CancellationToken);
+            }
+        }
     }
 
     private static async Task RepairAsync(Lab lab, Shop shop)

@@ -24,7 +24,10 @@ internal static class PostgreSqlAccounts
                     $"GRANT EXECUTE ON FUNCTION {Functions} TO {manager}",
                     $"GRANT SET, ALTER SYSTEM ON PARAMETER primary_conninfo, default_transaction_read_only, synchronous_standby_names, recovery_min_apply_delay{slots} TO {manager}",
                 ];
-        return ["BEGIN", .. Enable(request.Manager), .. grants, .. Enable(request.Replica), "COMMIT"];
+
+        // Hardening guides revoke this from PUBLIC.
+        var connect = $"GRANT CONNECT ON DATABASE postgres TO {manager}, {Quote(request.Replica.User)}";
+        return ["BEGIN", .. Enable(request.Manager), .. grants, .. Enable(request.Replica), connect, "COMMIT"];
     }
 
     // The roles stay, because dropping one would first need every grant revoked. A removed server would keep its stream.

@@ -44,6 +44,11 @@ internal sealed class PostgreSqlChosenSettings(HostFiles files, PostgreSqlServer
                     ?? now?.Default
                     ?? "";
             var next = await server.TrySettingAsync(name, value);
+            if ((name, next) is ("sync_replication_slots", "on") && now?.Value != next)
+            {
+                await EnsureOwnSlotAsync(running);
+            }
+
             var needsRestart = now is { NeedsRestart: true } && next != now.Value;
             answer.Previews.Add(
                 new SettingPreview
@@ -106,6 +111,17 @@ internal sealed class PostgreSqlChosenSettings(HostFiles files, PostgreSqlServer
         yield return value is null
             ? $"ALTER SYSTEM RESET {setting}"
             : $"ALTER SYSTEM SET {setting} = {string.Join(", ", elements!.Select(PostgreSqlServer.Quote))}";
+    }
+
+    // The server accepts the setting without one, and then only logs that it synchronizes nothing.
+    private async Task EnsureOwnSlotAsync(Dictionary<string, PostgreSqlSetting> running)
+    {
+        if (running["primary_slot_name"].Value is "" && await sql.QueryAsync("SELECT pg_is_in_recovery()") is ["t"])
+        {
+            throw new ActionFailedException(
+                "sync_replication_slots needs a primary_slot_name. Create a physical slot for this standby on the primary, and set that name here with ALTER SYSTEM."
+            );
+        }
     }
 
     // A running server's own lock keeps this from undoing what a manager sets at the same moment.

@@ -290,11 +290,13 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
             await Chosen.InheritAsync(shared.Chosen ?? new());
         }
 
+        // The main file gets them all, or ALTER SYSTEM RESET ALL would take the certificate and lock the managers out.
+        var written = missing.FindAll(setting =>
+            request.Installs && MainSettings.TrySet(running, setting.Name, setting.Value)
+        );
+
         // ALTER SYSTEM would outrank every later edit of the files.
-        var proposed = missing
-            .Where(setting => request.Installs && Proposed.Contains(setting.Name))
-            .Where(setting => MainSettings.TrySet(running, setting.Name, setting.Value))
-            .ToList();
+        var proposed = written.Where(setting => Proposed.Contains(setting.Name));
         await _sql.QueryAsync([
             .. missing
                 .Except(proposed)

@@ -42,6 +42,9 @@ sealed record AnalysisInput
     /// <summary>It has answered some questions and not others for longer than a busy moment lasts.</summary>
     public required bool IsPartialForLong { get; init; }
 
+    /// <summary>The latest probe ended in a timeout, and not in an error.</summary>
+    public required bool IsSilent { get; init; }
+
     /// <summary>It is a protected MySQL or MariaDB primary with a full disk, and its replicas could commit without it.</summary>
     public required bool IsAloneOutOfSpace { get; init; }
     public required int Depth { get; init; }

@@ -131,6 +131,13 @@ static class DecisionTable
         new(
             UnreachablePrimary,
             "UnreachableMaster",
+            i => i.IsPrimary && i.Lost && i.IsPartialForLong && !i.IsSilent && i.Valid > 0 && i.Replicating > 0,
+            "The primary is up but rejects the manager's probes. 'ham4db topology' shows its error.",
+            Detect
+        ),
+        new(
+            UnreachablePrimary,
+            "UnreachableMaster",
             i => i.IsPrimary && i.Lost && i.Partial && i.IsPartialForLong && i.Valid > 0 && i.Replicating > 0,
             "The primary is up but some queries hang: its commits may be waiting, as they do when its disk is full. Check its disk and error log, or force a failover.",
             Detect

@@ -192,6 +192,7 @@ public static class FailureAnalysis
             Seen = member.IsLastCheckValid && member.Snapshot.Condition?.State != ServerState.Fenced,
             Partial = member.IsLastCheckPartial,
             IsPartialForLong = member.IsLastCheckPartial && member.LastChecked - member.Snapshot.SeenAt >= BusyMoment,
+            IsSilent = member.IsSilent,
             IsAloneOutOfSpace = IsAloneOutOfSpace(topology, member),
             Depth = topology.DepthOf(member.Key),
             IsBinlogStuck =

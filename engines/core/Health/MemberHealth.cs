@@ -78,6 +78,13 @@ public static class MemberHealth
         new(
             HealthCode.ReplicaUnreachable,
             HealthState.Degraded,
+            (facts, member) => !IsExcused(member) && IsNotRunning(member) && HasAgents(facts),
+            names => $"These members are not running: {names}. If one cannot start, the next command shows why.",
+            (_, member) => $"ham4db start {member.Key}"
+        ),
+        new(
+            HealthCode.ReplicaUnreachable,
+            HealthState.Degraded,
             (_, member) => !IsExcused(member) && !member.IsLastCheckValid,
             names => $"These members cannot be reached: {names}.",
             Problems
@@ -85,7 +92,7 @@ public static class MemberHealth
         new(
             HealthCode.ReplicaNotReplicating,
             HealthState.Degraded,
-            (facts, member) => !IsExcused(member) && IsStoppedByError(member) && CanRebuild(facts),
+            (facts, member) => !IsExcused(member) && IsStoppedByError(member) && HasAgents(facts),
             names =>
                 $"An error has stopped replication on {names}. Unless you correct it there, they need a new copy of the data.",
             (facts, _) => Repair(facts)
@@ -187,8 +194,11 @@ public static class MemberHealth
                 Snapshot.Replication: { Applier: ReplicationThreadState.Stopped, ApplierError.Length: > 0 }
             };
 
+    private static bool IsNotRunning(ClusterMember member) =>
+        member is { IsLastCheckValid: false, RefusesConnections: true, IsRebuilding: false };
+
     // Every member of a protected cluster has an agent.
-    private static bool CanRebuild(HealthFacts facts) => facts.Topology.Primary is { HoldsProtectedTerm: true };
+    private static bool HasAgents(HealthFacts facts) => facts.Topology.Primary is { HoldsProtectedTerm: true };
 
     private static string Repair(HealthFacts facts) => $"ham4db repair {facts.Topology.ClusterId}";
 

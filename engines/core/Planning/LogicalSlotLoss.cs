@@ -15,7 +15,7 @@ internal static class LogicalSlotLoss
                         "logical slot",
                         slot.Name,
                         $"{Subscriber(slot)} loses its unread changes if {standby.Key} is promoted: the slot is not synchronized there.",
-                        "sync_replication_slots=on"
+                        "sync_replication_slots=on, hot_standby_feedback=on and a primary_slot_name"
                     )
                     : new(
                         "logical slot",
@@ -35,7 +35,7 @@ internal static class LogicalSlotLoss
             .Where(slot => slot.IsFailover && kind == RecoveryKind.PlannedTakeover)
             .Select(slot => new PlanBlocker(
                 BlockerCode.SlotNotSynchronized,
-                $"The failover slot '{slot.Name}' is not synchronized to {candidate.Key} and would be lost. Check sync_replication_slots there and let the subscriber catch up, or drop the slot."
+                $"The failover slot '{slot.Name}' is not synchronized to {candidate.Key} and would be lost. Check sync_replication_slots, hot_standby_feedback and primary_slot_name there and let the subscriber catch up, or drop the slot."
             ));
 
     static IEnumerable<LogicalSlot> Missing(InstanceSnapshot primary, InstanceSnapshot standby) =>

@@ -104,7 +104,11 @@ internal static class FailureClassifier
                 ProbeFailureKind.TooManyConnections,
                 $"{key} has too many connections ({error.SqlState})"
             ),
-            ['2', '8', ..] or PostgresErrorCodes.InvalidCatalogName or PostgresErrorCodes.InsufficientPrivilege => new(
+            PostgresErrorCodes.InsufficientPrivilege => new(
+                ProbeFailureKind.AccessDenied,
+                $"{key} rejected the login ({error.SqlState}): {Clean(error.MessageText)}; unless an agent restores the role, grant it CONNECT and its other privileges"
+            ),
+            ['2', '8', ..] or PostgresErrorCodes.InvalidCatalogName => new(
                 ProbeFailureKind.AccessDenied,
                 $"{key} rejected the login ({error.SqlState}): {Clean(error.MessageText)}; check PostgreSQLTopologyUser, PostgreSQLTopologyPassword and pg_hba.conf"
             ),

@@ -43,10 +43,11 @@ public sealed partial class AccountUpkeep(
     public async Task RunAsync(ClusterMember member, ServerSetup setup, CancellationToken cancellationToken)
     {
         var key = member.Key;
+        var isAgentRefused = setup is { Accounts: not null, Agent.IsLoggedIn: false };
         if (
             options.Stored.AccountsOf(key) is not { } accounts
             || agents.Find(key) is not { } agent
-            || !await IsRefusedAsync(key, accounts, setup, cancellationToken)
+            || !await IsRefusedAsync(key, accounts, isAgentRefused, cancellationToken)
         )
         {
             return;
@@ -56,6 +57,10 @@ public sealed partial class AccountUpkeep(
         if (await RestoreAsync(agent, RequestFor(key, accounts), cancellationToken) is { } problem)
         {
             LogFailed(logger, key, AgentFailures.Clean(problem));
+        }
+        else if (await IsRefusedAsync(key, accounts, isAgentRefused: false, cancellationToken))
+        {
+            LogFailed(logger, key, "The login still fails. 'ham4db check' shows why.");
         }
         else
         {
@@ -83,7 +88,7 @@ public sealed partial class AccountUpkeep(
     private async Task<bool> IsRefusedAsync(
         InstanceKey key,
         ClusterAccounts accounts,
-        ServerSetup setup,
+        bool isAgentRefused,
         CancellationToken cancellationToken
     )
     {
@@ -93,7 +98,7 @@ public sealed partial class AccountUpkeep(
             // A manager that has lost its privileges cannot read the accounts.
             var audit = await access.AuditAccountsAsync(key, Timeout, cancellationToken);
             await access.LogInAsReplicaAsync(key, accounts.Replica, Timeout, cancellationToken);
-            return audit is null || setup is { Accounts: not null, Agent.IsLoggedIn: false };
+            return audit is null || isAgentRefused;
         }
         catch (InstanceUnreachableException exception)
         {

@@ -153,6 +153,19 @@ public class FindingTests
     }
 
     [Theory]
+    [InlineData(true, "queries hang")]
+    [InlineData(false, "rejects the manager's probes")]
+    public void A_primary_that_returns_errors_is_not_said_to_hang(bool isSilent, string expected)
+    {
+        var fleet = TestFleet
+            .Oracle()
+            .Partial(1)
+            .Member([1], m => m with { LastChecked = TestFleet.Now.AddSeconds(10), IsSilent = isSilent });
+
+        Assert.Contains(expected, Analyze(fleet).Single().Description, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void A_primary_that_came_back_with_an_older_state_is_replaced_whether_or_not_it_takes_writes(bool isReadOnly)

@@ -158,6 +158,20 @@ public sealed class HealthVerdictTests
         Assert.Equal((HealthState.Healthy, true), (health.State, health.IsFailoverReady));
     }
 
+    [Theory, InlineData(true, "ham4db start testhost:3"), InlineData(false, "ham4db problems")]
+    public void A_protected_replica_whose_host_is_up_can_be_started(bool refuses, string command)
+    {
+        var fleet = TestFleet
+            .Oracle()
+            .Member([1], m => m with { HoldsProtectedTerm = true })
+            .Invalid(3)
+            .Member([3], m => m with { RefusesConnections = refuses });
+
+        var reason = HealthVerdict.Judge(Facts(fleet)).Reasons.Single(reason => reason.Code == "replica-unreachable");
+
+        Assert.StartsWith(command, reason.Command, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void No_downtime_hides_a_diverged_former_primary()
     {
