@@ -71,11 +71,23 @@ public sealed class ClientTests
         );
         await using var session = await lab.OpenAsync(0);
         await session.SetReadOnlyAsync(readOnly: true, Cancelled);
-        var before = (await session.ProbeAsync(Cancelled)).BinlogPosition.Position;
-        await ExecuteAsync(client, "INSERT INTO writes SELECT g, 'acknowledged' FROM generate_series(1, 100) g");
-        Assert.Equal(before, (await session.ProbeAsync(Cancelled)).BinlogPosition.Position);
+
+        // The WAL writer flushes once in ten seconds, which can hit one insert but not two in a row.
+        var (before, after) = await InsertAsync(firstId: 1);
+        (before, after) = before == after ? (before, after) : await InsertAsync(firstId: 101);
+        Assert.Equal(before, after);
         Assert.Equal(1, (await session.KillClientConnectionsAsync(Cancelled)).Ended);
         Assert.True((await session.ProbeAsync(Cancelled)).BinlogPosition.Position > before + 5000);
+
+        async Task<(long Before, long After)> InsertAsync(int firstId)
+        {
+            var position = (await session.ProbeAsync(Cancelled)).BinlogPosition.Position;
+            await ExecuteAsync(
+                client,
+                $"INSERT INTO writes SELECT {firstId} + g, 'acknowledged' FROM generate_series(0, 99) g"
+            );
+            return (position, (await session.ProbeAsync(Cancelled)).BinlogPosition.Position);
+        }
     }
 
     [Fact]
