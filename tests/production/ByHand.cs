@@ -50,12 +50,12 @@ internal static class ByHand
     public static async Task ReplicateAsync(Lab lab)
     {
         await lab.RunAsync("db1", lab.IsPostgreSql ? PostgreSqlPrimary : MySqlServer(lab, "db1"));
-        await Task.WhenAll(
-            Servers[1..]
-                .Select(host =>
-                    lab.RunAsync(host, lab.IsPostgreSql ? PostgreSqlStandby("db1") : MySqlServer(lab, host))
-                )
-        );
+
+        // One at a time, because the checkpoint of one base backup can remove the WAL that another is about to stream.
+        foreach (var host in Servers[1..])
+        {
+            await lab.RunAsync(host, lab.IsPostgreSql ? PostgreSqlStandby("db1") : MySqlServer(lab, host));
+        }
     }
 
     /// <summary>
