@@ -3,7 +3,7 @@ groups:
   - name: ham4db
     rules:
       - alert: Ham4DbClusterDown
-        expr: min by (cluster, alias) (ham4db_cluster_health) > 2
+        expr: min by (cluster, alias) (ham4db_cluster_health) > 2 unless on (cluster) ham4db_cluster_health_reason{code="paused"} > 0
         for: 30s
         labels:
           severity: critical
@@ -35,7 +35,7 @@ groups:
           summary: 'Commits in {{ $labels.alias }} do not wait for a replica.'
           command: 'ham4db status'
       - alert: Ham4DbProtectionLost
-        expr: max by (cluster, alias) (ham4db_cluster_protected) == 0 and max by (cluster, alias) (max_over_time(ham4db_cluster_protected[7d])) > 0
+        expr: max by (cluster, alias) (ham4db_cluster_protected) == 0 and max by (cluster, alias) (max_over_time(ham4db_cluster_protected[7d])) > 0 unless on (cluster) ham4db_cluster_health_reason{code="paused"} > 0
         for: 1m
         labels:
           severity: warning
@@ -51,13 +51,21 @@ groups:
           summary: 'A manager, the store, an agent, a router or a certificate of {{ $labels.alias }} needs attention.'
           command: 'ham4db status'
       - alert: Ham4DbFailoverNotReady
-        expr: ham4db_cluster_failover_ready == 0
+        expr: ham4db_cluster_failover_ready == 0 unless on (cluster) ham4db_cluster_health_reason{code="paused"} > 0
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: 'A dead primary of {{ $labels.alias }} would not be replaced automatically.'
           command: 'ham4db check {{ $labels.cluster }}'
+      - alert: Ham4DbPauseForgotten
+        expr: ham4db_cluster_health_reason{code="pause-overdue"} > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.alias }} has been paused for longer than planned.'
+          command: 'ham4db status'
       - alert: Ham4DbNotWatching
         expr: ham4db_oldest_probe_age_seconds > 60 or absent(ham4db_clusters) > 0
         for: 1m

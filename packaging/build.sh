@@ -66,7 +66,7 @@ lay_out_ham4db-agent() {
   put lib/systemd/system/ham4db-agent.service.d/group.conf <packaging/ham4db-agent/group.conf
   put share/ham4db-agent/agent.json <packaging/ham4db-agent/agent.json
   put share/doc/ham4db-agent/agent.md <docs/agent.md
-  put share/bash-completion/completions/ham4db-agent <<<"complete -o default -W 'join renew --address --check --config --port --replace --token --version' ham4db-agent"
+  put share/bash-completion/completions/ham4db-agent <<<"complete -o default -W 'join refresh renew --address --check --config --port --replace --token --version' ham4db-agent"
   gzip -9n <packaging/ham4db-agent/ham4db-agent.1 | put share/man/man1/ham4db-agent.1.gz
   sbom ".build/packaging/bin/Ham4Db.Agent/release_$runtime/ham4db-agent.deps.json"
 }

@@ -29,7 +29,7 @@ if (rest is ["--version"])
 if (rest is not ([] or ["--config", _]))
 {
     Console.Error.WriteLine(
-        $"usage: ham4db-agent [--check] [--config FILE] | --version\n       {JoinCommand.Usage}\n       ham4db-agent renew"
+        $"usage: ham4db-agent [--check] [--config FILE] | --version\n       {JoinCommand.Usage}\n       ham4db-agent renew | refresh"
     );
     return 2;
 }

@@ -158,6 +158,21 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
+    /// <summary>Offers an agent the start or the end of a pause, or only reads if there is no content.</summary>
+    /// <returns>The one that the agent has.</returns>
+    public Task<KeptPause> KeepPauseAsync(
+        AgentAddress agent,
+        KeptPause pause,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.KeepPauseAsync(pause, cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+
     /// <summary>Asks a replica's agent for how long the primary's agent has not tried to renew its write lease.</summary>
     public Task<LeaseSilence> ReadLeaseSilenceAsync(
         AgentAddress agent,

@@ -35,6 +35,8 @@ internal static class CommandGroups
         "replica",
         "rebuild",
         "rolling-restart",
+        "pause",
+        "resume",
         "relocate",
         "downtime",
         "up",
@@ -86,6 +88,7 @@ internal static class CommandGroups
             "Add, rebuild and restart",
             ["discover", "replica", "rebuild", "repair", "rebuilds", "exports", "rolling-restart"]
         ),
+        ("Restore and upgrade", ["pause", "resume"]),
         ("Sites and drills", ["place", "site", "drill", "schedule"]),
         ("Move replicas", [.. Moves, "can-replicate-from"]),
         (

@@ -10,6 +10,7 @@ internal sealed partial class Shop(Lab lab) : IDisposable
 {
     private readonly TemporaryFolder _work = new();
     private readonly Dictionary<string, string> _secrets = [];
+    private readonly List<(long From, long To)> _discarded = [];
     private Process? _writer;
 
     public List<string> Servers { get; } = ["db1", "db2", "db3"];
@@ -95,6 +96,10 @@ internal sealed partial class Shop(Lab lab) : IDisposable
         await UntilWrittenAsync(DateTimeOffset.UtcNow);
     }
 
+    /// <summary>A restore is meant to remove the rows that were inserted from a time until now.</summary>
+    public void DiscardSince(DateTimeOffset from) =>
+        _discarded.Add((from.ToUnixTimeMilliseconds(), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
+
     public async Task<string> FindPrimaryAsync()
     {
         using var clusters = JsonDocument.Parse(await lab.RunAsync("m1", "ham4db topology shop --json"));
@@ -112,6 +117,7 @@ internal sealed partial class Shop(Lab lab) : IDisposable
             $"status=$(ham4db status); echo \"$status\"; grep -q '{Servers.Count} instances: all healthy' <<<$status; grep -q 'Protected: 1 of 1' <<<$status"
         );
         var acknowledged = await ReadAcknowledgedAsync();
+        acknowledged.RemoveAll(id => _discarded.Exists(range => id >= range.From && id <= range.To));
         foreach (var server in Servers)
         {
             await UntilCompleteAsync(server, acknowledged);

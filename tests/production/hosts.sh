@@ -2,7 +2,7 @@
 # Debian hosts with their own systemd, network and disk, inside this machine. Run it as root.
 #   hosts.sh DIRECTORY image ARCHIVE RELEASE PACKAGE...   builds what the hosts boot from
 #   hosts.sh DIRECTORY add HOST NUMBER [UNIT]             boots a host at 10.0.0.NUMBER; of the servers, only UNIT runs
-#   hosts.sh DIRECTORY run HOST COMMANDS                  runs shell commands there; /mnt is DIRECTORY/share
+#   hosts.sh DIRECTORY run HOST COMMANDS                  runs shell commands there; /mnt is DIRECTORY/share, and all share /srv
 #   hosts.sh DIRECTORY client COMMANDS                    runs them on the hosts' network, outside any host
 #   hosts.sh DIRECTORY beside PROGRAM ARGUMENT...         runs a program of this machine on that network
 #   hosts.sh DIRECTORY off HOST... | on HOST              a power failure, which loses unflushed data, and a boot
@@ -37,7 +37,7 @@ do_image() {
 }
 
 do_add() {
-  mkdir -p "$lab/hosts/$1/root" "$lab/share"
+  mkdir -p "$lab/hosts/$1/root" "$lab/share" "$lab/nfs"
   echo "$2" >"$lab/hosts/$1/number"
   mkfs.ext4 -q -E lazy_itable_init=1,lazy_journal_init=1 -d "$image" "$lab/hosts/$1/disk" 4G >/dev/null
   do_on "$1"
@@ -83,6 +83,7 @@ do_init() {
   mkdir -p .usr/upper .usr/work
   mount -t overlay -o "lowerdir=$image.usr,upperdir=.usr/upper,workdir=.usr/work" overlay usr
   mount --bind -o ro "$lab/share" mnt
+  mount --bind "$lab/nfs" srv
   echo "$1" >etc/hostname
   { echo '127.0.0.1 localhost'; cat "$lab/names"; } >etc/hosts
   mount -t proc proc proc
@@ -157,7 +158,7 @@ drop_unflushed() {
 do_remove() {
   # shellcheck disable=SC2046 # Host names are single words.
   [ ! -d "$lab/hosts" ] || do_off $(ls "$lab/hosts")
-  rm -rf "$lab/hosts"
+  rm -rf "$lab/hosts" "$lab/nfs"
   [ ! -d "$groups" ] || rmdir "$groups"
   [ ! -e "/run/netns/$network" ] || ip netns delete "$network"
 }

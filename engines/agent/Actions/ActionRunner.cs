@@ -16,6 +16,7 @@ internal sealed class ActionRunner(
     RebuildActions rebuild,
     IdentityCheck identity,
     RestartGate restarts,
+    PauseFile pause,
     ILogger logger,
     IHostApplicationLifetime lifetime,
     TimeProvider time
@@ -103,6 +104,11 @@ internal sealed class ActionRunner(
         {
             return null;
         }
+        if (pause.IsActive)
+        {
+            return new(StatusCode.FailedPrecondition, PauseFile.Reason);
+        }
+
         if (request.LeaseId.Length > 0 && !leases.Lasts(request.LeaseId))
         {
             return new(StatusCode.FailedPrecondition, LeaseTable.RunOut);

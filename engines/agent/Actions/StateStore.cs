@@ -19,6 +19,7 @@ internal class StateStore
     private readonly string _lease;
     private readonly string _term;
     private readonly string _drill;
+    private readonly string _pause;
     private readonly string _test;
     private readonly string[] _reserved;
     private readonly DiskReserve _reserve;
@@ -32,6 +33,7 @@ internal class StateStore
         _lease = Path.Combine(folder, "lease.json");
         _term = Path.Combine(folder, "term.json");
         _drill = Path.Combine(folder, "drill.json");
+        _pause = Path.Combine(folder, "pause.json");
         _test = Path.Combine(folder, ".write-test");
         _reserved = [_state, _lease, _term, _drill];
         _reserve = new(folder, _reserved.Length);
@@ -50,6 +52,10 @@ internal class StateStore
     public StoredTerm LoadTerm() => Load(_term, new("", 0, 0, []), StoredJson.Default.StoredTerm);
 
     public StoredDrill LoadDrill() => Load(_drill, new("", "", 0, IsUndone: true), StoredJson.Default.StoredDrill);
+
+    public StoredPause LoadPause() => Load(_pause, new(0, IsActive: false, ""), StoredJson.Default.StoredPause);
+
+    public void SavePause(StoredPause pause) => Write(_pause, pause, StoredJson.Default.StoredPause);
 
     public void SaveDrill(StoredDrill drill) => Write(_drill, drill, StoredJson.Default.StoredDrill);
 

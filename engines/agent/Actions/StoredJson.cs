@@ -8,6 +8,7 @@ namespace Ham4Db.Agent.Actions;
 [JsonSerializable(typeof(StoredDrill))]
 [JsonSerializable(typeof(StoredLease))]
 [JsonSerializable(typeof(StoredOperation))]
+[JsonSerializable(typeof(StoredPause))]
 [JsonSerializable(typeof(StoredState))]
 [JsonSerializable(typeof(StoredTerm))]
 internal sealed partial class StoredJson : JsonSerializerContext;

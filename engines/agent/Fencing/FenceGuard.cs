@@ -13,6 +13,7 @@ internal sealed class FenceGuard(
     OperationDesk desk,
     Contacts contacts,
     WriteLease lease,
+    PauseFile pause,
     ServerProcess process,
     TimeProvider time,
     ILogger logger
@@ -44,7 +45,7 @@ internal sealed class FenceGuard(
         desk.Flush();
         var fenced = desk.State.FenceReason is not null;
         var watchesContacts = options.Fencing.Enabled && !lease.State.IsOffered;
-        if ((!watchesContacts && !fenced) || !process.Read().Process.Alive)
+        if (pause.IsActive || (!watchesContacts && !fenced) || !process.Read().Process.Alive)
         {
             return;
         }

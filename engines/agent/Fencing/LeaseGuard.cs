@@ -18,6 +18,7 @@ internal sealed class LeaseGuard(
     WitnessPoll witnesses,
     Watchdogs watchdogs,
     OperationDesk desk,
+    PauseFile pause,
     StateStore store,
     ServerProcess process,
     TimeProvider time,
@@ -45,6 +46,9 @@ internal sealed class LeaseGuard(
 
     // The fence keeps openGauss from running as a primary, and its rejoin starts it before a manager disowns it.
     private bool IsFenced => database is { CanFence: true, CanDemote: false } && desk.State.FenceReason is not null;
+
+    // No manager replaces a paused primary. One that was suspended before the pause may have a successor already.
+    private bool IsExempt => pause.IsActive && !(lease.State.IsSuspended && Server.State == "T");
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
@@ -91,6 +95,11 @@ internal sealed class LeaseGuard(
 
     private void GuardSiteReturn()
     {
+        if (IsExempt)
+        {
+            return;
+        }
+
         try
         {
             lease.Change(state => SiteReturn.Guard(state, Server, database));
@@ -125,7 +134,7 @@ internal sealed class LeaseGuard(
     {
         while (true)
         {
-            var pause = Task.Delay(lease.IsRequired ? interval : options.Fencing.Renewal, time, stopping);
+            var delay = Task.Delay(lease.IsRequired ? interval : options.Fencing.Renewal, time, stopping);
             try
             {
                 await step(stopping);
@@ -139,7 +148,7 @@ internal sealed class LeaseGuard(
                 }
                 _problem = e.Message;
             }
-            await pause;
+            await delay;
         }
     }
 
@@ -147,6 +156,11 @@ internal sealed class LeaseGuard(
     {
         lock (_signals)
         {
+            if (IsExempt && (lease.IsRequired || lease.State.IsSuspended))
+            {
+                lease.Change(state => state.Release());
+            }
+
             var wasSuspended = lease.State.IsSuspended;
 
             // A drill suspends a server too, and never resumes one that was replaced.

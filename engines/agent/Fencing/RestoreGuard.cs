@@ -18,6 +18,7 @@ internal sealed class RestoreGuard(
     ServerProcess process,
     WriteLease lease,
     TermFile term,
+    PauseFile pause,
     OperationDesk desk,
     ActionRunner runner,
     TimeProvider time,
@@ -54,6 +55,13 @@ internal sealed class RestoreGuard(
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
+        // During a pause, a restore is the operator's intention.
+        if (pause.IsActive)
+        {
+            _written = null;
+            return;
+        }
+
         // An agent starts a server again when it withdraws a fence, so the mark counts until the lease has ended.
         if (_wasReadOnly && !lease.IsRequired)
         {

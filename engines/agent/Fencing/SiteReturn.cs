@@ -15,6 +15,11 @@ internal static class SiteReturn
     public static void GuardAtBoot(IServiceProvider services)
     {
         var store = services.GetRequiredService<StateStore>();
+        if (services.GetRequiredService<PauseFile>().IsActive)
+        {
+            return;
+        }
+
         var server = services.GetRequiredService<ServerProcess>().Read().Process;
         var lease = store.LoadLease();
         if (Guard(lease, server, services.GetRequiredService<IDatabase>()) is var guarded && guarded != lease)

@@ -23,6 +23,7 @@ internal static class AgentLogic
             .AddSingleton<OperationDesk>()
             .AddSingleton<LeaseTable>()
             .AddSingleton<TermFile>()
+            .AddSingleton<PauseFile>()
             .AddSingleton<RestartGate>()
             .AddSingleton<DrillFaults>()
             .AddHostedService(provider => provider.GetRequiredService<DrillFaults>())

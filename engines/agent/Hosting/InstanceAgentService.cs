@@ -19,6 +19,7 @@ internal sealed class InstanceAgentService(
     OperationDesk desk,
     LeaseTable leases,
     TermFile term,
+    PauseFile pause,
     DrillFaults drills,
     WriteStopTimer writeStop,
     IDatabase database,
@@ -49,7 +50,20 @@ internal sealed class InstanceAgentService(
     public override Task<KeptTerm> KeepTerm(KeptTerm request, ServerCallContext context)
     {
         EnsureRightServer();
-        return Task.FromResult(term.Keep(request));
+        var kept = term.Keep(request);
+        kept.Pause = pause.Read();
+        return Task.FromResult(kept);
+    }
+
+    public override async Task<KeptPause> KeepPause(KeptPause request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        if (pause.Offer(request))
+        {
+            await heartbeat.TellNowAsync();
+        }
+
+        return pause.Read() ?? new();
     }
 
     public override async Task<LeaseSilence> ReadLeaseSilence(LeaseSilenceRequest request, ServerCallContext context)
@@ -90,6 +104,11 @@ internal sealed class InstanceAgentService(
     public override async Task<DrillAnswer> Drill(DrillRequest request, ServerCallContext context)
     {
         EnsureRightServer();
+        if (pause.IsActive)
+        {
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, PauseFile.Reason));
+        }
+
         await drills.StrikeAsync(request, context.CancellationToken);
         return new();
     }

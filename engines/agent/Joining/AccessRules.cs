@@ -16,6 +16,9 @@ internal static class AccessRules
     public static IEnumerable<string> RulesIn(string text) =>
         Without(WithoutOwn(text), BeginChosen, EndChosen).Where(line => line.Trim() is [not '#', ..]);
 
+    /// <summary>Whether a setup has written Ham4Db's lines into the file.</summary>
+    public static bool HasOwn(string text) => text.Contains(Begin, StringComparison.Ordinal);
+
     /// <summary>The file with the chosen rules behind Ham4Db's own, which none of them can then lock out.</summary>
     public static string WithChosen(string text, IReadOnlyList<string> rules)
     {

@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.PostgreSql;
@@ -12,6 +15,11 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
     private const string Units = "/etc/systemd/system";
     private const string BootUnit = "ham4db-agent-boot.service";
     private const int HeartbeatSeconds = 5;
+    private const string Sample = "/usr/share/ham4db-agent/agent.json";
+    private const string Unit = "ham4db-agent.service";
+    private const int AgentPort = 15000;
+
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly string[] OpenGaussVariables =
     [
@@ -33,6 +41,29 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
         server.IsMySql ? $"{name} {server.Unit} {server.Socket} {OptionFolder}/zz-ham4db.cnf" : server.Unit;
 
     private string? OptionFolder => OptionFolders.Choose(server.Product);
+
+    /// <returns>Null if there is none but the package's sample.</returns>
+    public static async Task<JsonObject?> ReadConfigurationAsync()
+    {
+        var text = await SystemSetup.ReadAsync(AgentOptionsReader.DefaultFile);
+        if (text is null || text == await SystemSetup.ReadAsync(Sample))
+        {
+            return null;
+        }
+
+        try
+        {
+            return JsonNode.Parse(
+                    text,
+                    documentOptions: new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true }
+                ) as JsonObject
+                ?? [];
+        }
+        catch (JsonException)
+        {
+            return [];
+        }
+    }
 
     /// <exception cref="JoinException">The agent could not manage this server.</exception>
     public async Task CheckAsync()
@@ -75,8 +106,45 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
         await new MandatoryAccess(server, WorkFolder).CheckAsync();
     }
 
+    /// <summary>Writes the configuration and the units, and starts the agent with them.</summary>
+    /// <param name="hostToken">The host's token.</param>
+    /// <param name="isChanged">Something else has changed that requires a restart of the agent.</param>
+    /// <returns>Whether anything has changed.</returns>
+    public async Task<bool> StartAsync(string hostToken, bool isChanged)
+    {
+        if (server.IsMySql)
+        {
+            await PrepareServerAsync();
+        }
+
+        isChanged |= await WriteAsync(hostToken);
+        await SystemSetup.StartAsync(Unit, restarts: isChanged);
+        await AwaitAgentAsync();
+        return isChanged;
+    }
+
+    private static async Task AwaitAgentAsync()
+    {
+        using var limit = new CancellationTokenSource(StartTimeout, TimeProvider.System);
+        while (!limit.IsCancellationRequested)
+        {
+            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            try
+            {
+                await socket.ConnectAsync(IPAddress.Loopback, AgentPort);
+                return;
+            }
+            catch (SocketException)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
+            }
+        }
+
+        throw new JoinException($"The host has joined, but its agent has not started. See 'journalctl -u {Unit}'.");
+    }
+
     /// <summary>Lets a MySQL or MariaDB server read Ham4Db's option files and certificate, and use a copy of the data.</summary>
-    public async Task PrepareServerAsync()
+    private async Task PrepareServerAsync()
     {
         await OptionFolders.IncludeAsync(OptionFolder!);
         await CreateWorkFolderAsync();
@@ -97,7 +165,7 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
     }
 
     /// <returns>Whether anything has changed.</returns>
-    public async Task<bool> WriteAsync(string hostToken)
+    private async Task<bool> WriteAsync(string hostToken)
     {
         var hasHelper = server.IsMySql || await PostgreSqlUnit.RunsAsync(server);
         var isChanged = await SystemSetup.WriteAsync(

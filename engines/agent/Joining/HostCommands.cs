@@ -17,6 +17,7 @@ internal static class HostCommands
             {
                 ["join", .. var rest] => await JoinCommand.RunAsync(rest),
                 ["renew"] => await RenewAsync(),
+                ["refresh"] => await RefreshCommand.RunAsync(),
                 ["server", "start"] => await RootHelper.ControlAsync(SetupStep.SetupStart),
                 ["server", "stop"] => await RootHelper.ControlAsync(SetupStep.SetupStop),
                 ["helper", var name, var unit, var socket, var optionFile] => await RootHelper.ServeAsync(

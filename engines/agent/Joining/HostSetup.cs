@@ -1,3 +1,4 @@
+using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
@@ -6,10 +7,16 @@ using Ham4Db.Engines.Shared.Joining;
 namespace Ham4Db.Agent.Joining;
 
 /// <summary>Takes the steps of the setup that a manager requests of a joined host.</summary>
-internal sealed class HostSetup(AgentOptions options, HostSync sync, PortTest ports, IServerSetup? server = null)
-    : IDisposable
+internal sealed class HostSetup(
+    AgentOptions options,
+    HostSync sync,
+    PortTest ports,
+    PauseFile pause,
+    OperationDesk desk,
+    IServerSetup? server = null
+) : IDisposable
 {
-    private const uint Revision = 1;
+    private const uint Revision = 2;
 
     private readonly SemaphoreSlim _turn = new(1);
 
@@ -20,6 +27,7 @@ internal sealed class HostSetup(AgentOptions options, HostSync sync, PortTest po
     {
         var answer = await TakeStepAsync(request, cancellationToken);
         answer.Revision = Revision;
+        answer.AgentAccount = options.Database.ManagerUser;
         return answer;
     }
 
@@ -34,6 +42,10 @@ internal sealed class HostSetup(AgentOptions options, HostSync sync, PortTest po
                 return new() { Problems = { await ports.TestAsync(request.Targets, cancellationToken) } };
             case SetupStep.SetupUpdateAgent:
                 return await UpdateAsync(cancellationToken);
+            case SetupStep.SetupStandDown or SetupStep.SetupTakeOver:
+                return await ReturnFromPauseAsync(request, cancellationToken);
+            case not (SetupStep.SetupSurvey or SetupStep.SetupPreviewSettings) when pause.IsActive:
+                return new() { Problems = { PauseFile.Reason } };
             case SetupStep.SetupStart or SetupStep.SetupStop:
                 return new() { Problems = { "Servers are started and stopped with Act, which checks the epoch." } };
             case SetupStep.SetupDropAccounts
@@ -89,6 +101,24 @@ internal sealed class HostSetup(AgentOptions options, HostSync sync, PortTest po
     }
 
     public void Dispose() => _turn.Dispose();
+
+    private async Task<SetupAnswer> ReturnFromPauseAsync(SetupRequest request, CancellationToken cancellationToken)
+    {
+        if (pause.Read() is not { IsActive: true } kept || kept.Serial != request.PauseSerial)
+        {
+            return new() { Problems = { "The request belongs to another pause, so nothing was changed." } };
+        }
+
+        var answer = await RunOnServerAsync(request, cancellationToken);
+        if (request.Step == SetupStep.SetupTakeOver && answer.Problems.Count == 0)
+        {
+            // Both marks were about the data that the operator has replaced or accepted.
+            desk.SetFence(null);
+            desk.SetHalfBuilt(null);
+        }
+
+        return answer;
+    }
 
     // A manager with an outdated store must not bring back the passwords that a removed host knows.
     private bool AreCurrent(SetupRequest request)

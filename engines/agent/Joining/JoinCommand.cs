@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
@@ -14,12 +12,6 @@ internal static class JoinCommand
 {
     public const string Usage =
         "ham4db-agent join MANAGER --token TOKEN [--address NAME] [--port DATABASE-PORT] [--replace]";
-
-    private const string Sample = "/usr/share/ham4db-agent/agent.json";
-    private const string Unit = "ham4db-agent.service";
-    private const int AgentPort = 15000;
-
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
 
     /// <returns>The exit code.</returns>
     /// <exception cref="JoinException">The host has not joined.</exception>
@@ -34,7 +26,7 @@ internal static class JoinCommand
         }
 
         SystemSetup.EnsureRootAndSystemd("ham4db-agent join");
-        var earlier = await ReadConfigurationAsync();
+        var earlier = await AgentInstallation.ReadConfigurationAsync();
         var name = (
             given.GetValueOrDefault("--address") ?? earlier?["AdvertisedAddress"]?.ToString() ?? Dns.GetHostName()
         ).ToLowerInvariant();
@@ -74,14 +66,7 @@ internal static class JoinCommand
                 CancellationToken.None
             );
             var isChanged = await identity.SaveAsync(client.Authority, answer, account);
-            if (server.IsMySql)
-            {
-                await installation.PrepareServerAsync();
-            }
-
-            isChanged |= await installation.WriteAsync(identity.Token);
-            await SystemSetup.StartAsync(Unit, restarts: isChanged);
-            await AwaitAgentAsync();
+            isChanged = await installation.StartAsync(identity.Token, isChanged);
             Console.WriteLine(
                 isChanged ? $"{name} has joined with {server}." : $"{name} has already joined with {server}."
             );
@@ -137,29 +122,6 @@ internal static class JoinCommand
         return given;
     }
 
-    /// <returns>Null if there is none but the package's sample.</returns>
-    private static async Task<JsonObject?> ReadConfigurationAsync()
-    {
-        var text = await SystemSetup.ReadAsync(AgentOptionsReader.DefaultFile);
-        if (text is null || text == await SystemSetup.ReadAsync(Sample))
-        {
-            return null;
-        }
-
-        try
-        {
-            return JsonNode.Parse(
-                    text,
-                    documentOptions: new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true }
-                ) as JsonObject
-                ?? [];
-        }
-        catch (JsonException)
-        {
-            return [];
-        }
-    }
-
     private static LocalServer Choose(List<LocalServer> servers, string? port)
     {
         var listed = string.Concat(servers.Select(server => $"\n  {server}"));
@@ -198,25 +160,5 @@ internal static class JoinCommand
         }
 
         throw failure;
-    }
-
-    private static async Task AwaitAgentAsync()
-    {
-        using var limit = new CancellationTokenSource(StartTimeout, TimeProvider.System);
-        while (!limit.IsCancellationRequested)
-        {
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                await socket.ConnectAsync(IPAddress.Loopback, AgentPort);
-                return;
-            }
-            catch (SocketException)
-            {
-                await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
-            }
-        }
-
-        throw new JoinException($"The host has joined, but its agent has not started. See 'journalctl -u {Unit}'.");
     }
 }

@@ -15,6 +15,8 @@ internal sealed record PostgreSqlSetting(string Value, bool NeedsRestart, string
 /// <summary>Runs statements on the local PostgreSQL server as its superuser, which is the agent's account.</summary>
 internal sealed class LocalSuperuser(AgentOptions options, DatabasePrograms programs, CommandRunner runner)
 {
+    public const string NotRunning = "The server is not running. Start it.";
+
     // A password's verifier stays out of the log and the statistics too.
     private const string Preamble =
         "SET log_statement = none; SET log_min_error_statement = panic; SET log_min_duration_statement = -1; SET client_min_messages = error; SET pg_stat_statements.track = none;";
@@ -38,7 +40,7 @@ internal sealed class LocalSuperuser(AgentOptions options, DatabasePrograms prog
         var postmaster = Postmaster.Read(programs.DataFolder);
         if (!postmaster.Process.Alive)
         {
-            throw new ActionFailedException("The server is not running. Start it.");
+            throw new ActionFailedException(NotRunning);
         }
 
         var script = string.Join(

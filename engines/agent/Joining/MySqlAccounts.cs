@@ -50,6 +50,17 @@ internal sealed class MySqlAccounts(bool isMariaDb, Version version, MySqlPasswo
     public IEnumerable<string> Restore(SetupRequest request) =>
         request.Owner is null ? Add(request) : Add(request).Concat(AddOwner(request));
 
+    /// <summary>The same for a server that may lack the store's database, or have its owner with an older password.</summary>
+    public IEnumerable<string> RestoreAll(SetupRequest request) =>
+        request.Owner is null
+            ? Add(request)
+            :
+            [
+                .. Add(request),
+                .. AddDatabase(request),
+                $"ALTER USER '{request.Owner.User}'@'%' {hash.Identify(request.Owner.Password)}",
+            ];
+
     private IEnumerable<string> AddOwner(SetupRequest request) =>
         [
             $"CREATE USER IF NOT EXISTS '{request.Owner.User}'@'%' {hash.Identify(request.Owner.Password)}",

@@ -17,9 +17,10 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         switch (request.Step)
         {
             case SetupStep.SetupStart:
-                // After failed starts, systemd refuses the next one for a while.
-                await SystemSetup.TryAsync(new("systemctl", ["reset-failed", host.Unit]));
-                await SystemSetup.RunAsync("systemctl", "start", host.Unit);
+                await ControlUnitAsync("start");
+                return new();
+            case SetupStep.SetupStandDown:
+                await StandDownAsync(request);
                 return new();
             case SetupStep.SetupStop:
                 await SystemSetup.RunAsync("systemctl", "stop", host.Unit);
@@ -42,6 +43,9 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
                 return await new MySqlGtids(host, running).AdvanceAsync(request);
             case SetupStep.SetupRestoreAccounts:
                 await RestoreAsync(running, accounts.Restore(request));
+                break;
+            case SetupStep.SetupTakeOver:
+                await TakeOverAsync(request, running, accounts);
                 break;
             case SetupStep.SetupConfigure:
                 await ReloadCertificateAsync(settings);
@@ -81,6 +85,52 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         var former = ForeignFiles.ReadUnlinked(optionFile);
         await SystemSetup.WriteAsync(optionFile, text, SystemSetup.ForAll);
         return former;
+    }
+
+    private async Task ControlUnitAsync(string verb)
+    {
+        // After failed starts, systemd refuses the next one for a while.
+        await SystemSetup.TryAsync(new("systemctl", ["reset-failed", host.Unit]));
+        await SystemSetup.RunAsync("systemctl", verb, host.Unit);
+    }
+
+    private async Task TakeOverAsync(SetupRequest request, Dictionary<string, string> running, MySqlAccounts accounts)
+    {
+        var isolation = new MySqlIsolation(host, running);
+        await isolation.ApplyReceivedAsync();
+        await isolation.DetachAsync();
+        await ConfigureAsync(running, request.Installs, restarts: true);
+        await host.QueryAsync(string.Join("; ", accounts.RestoreAll(request).Prepend("SET GLOBAL read_only = OFF")));
+    }
+
+    // Unlike a setting, a restart ends the commits that wait for a replica without acknowledging them.
+    private async Task StandDownAsync(SetupRequest request)
+    {
+        if (await host.TryReadVariablesAsync() is not { } before || before["read_only"] == "OFF")
+        {
+            await ControlUnitAsync("restart");
+        }
+
+        var running = await host.ReadVariablesAsync();
+        var settings = new MySqlSettings(host, running, installs: false);
+        var accounts = new MySqlAccounts(settings.IsMariaDb, settings.Version, new(running));
+        await new MySqlIsolation(host, running).DetachAsync();
+        await host.QueryAsync("SET GLOBAL read_only = ON");
+        await (
+            File.Exists(host.OptionFile)
+                ? AdmitAgentAsync(request, running, accounts)
+                : AwaitCopyAsync(request, running, settings, accounts)
+        );
+    }
+
+    // The agent must log in before the copy brings its account.
+    private async Task AdmitAgentAsync(SetupRequest request, Dictionary<string, string> running, MySqlAccounts accounts)
+    {
+        string[] unlock =
+            running.GetValueOrDefault("super_read_only") == "ON" ? ["SET GLOBAL super_read_only = OFF"] : [];
+        await host.QueryAsync(
+            string.Join("; ", [.. unlock, "SET SESSION sql_log_bin = 0", .. accounts.AddAgent(request)])
+        );
     }
 
     private async Task ReloadCertificateAsync(MySqlSettings settings)
@@ -145,12 +195,7 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
             throw new ActionFailedException("The server holds data or replicates, so it was not changed.");
         }
 
-        // The agent must log in before the copy brings its account.
-        string[] unlock =
-            running.GetValueOrDefault("super_read_only") == "ON" ? ["SET GLOBAL super_read_only = OFF"] : [];
-        await host.QueryAsync(
-            string.Join("; ", [.. unlock, "SET SESSION sql_log_bin = 0", .. accounts.AddAgent(request)])
-        );
+        await AdmitAgentAsync(request, running, accounts);
         await ConfigureAsync(running, installs: true, restarts: true);
 
         // These take effect on the copy, which has the primary's named time zones.

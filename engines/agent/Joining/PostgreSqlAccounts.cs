@@ -44,6 +44,10 @@ internal static class PostgreSqlAccounts
             $"""SELECT 'CREATE DATABASE {Quote(request.Database)} OWNER {Quote(request.Owner.User)} ENCODING ''UTF8'' TEMPLATE template0' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{request.Database}') \gexec""",
         ];
 
+    /// <summary>The same for a server that may have the owner with an older password.</summary>
+    public static IEnumerable<string> RestoreDatabase(SetupRequest request) =>
+        AddDatabase(request).Append($"ALTER ROLE {Quote(request.Owner.User)} LOGIN {Identify(request.Owner)}");
+
     private static string[] Disable(Login login) =>
         [Create(login.User, ""), $"ALTER ROLE {Quote(login.User)} NOLOGIN NOSUPERUSER PASSWORD NULL"];
 

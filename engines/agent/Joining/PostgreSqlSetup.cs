@@ -50,6 +50,8 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
 
     private PostgreSqlChosenSettings Chosen => new(_files, _server, _sql);
 
+    private PostgreSqlTakeOver TakeOver => new(_sql, programs.DataFolder);
+
     [GeneratedRegex(@"(?<=^|\s)host='?(?<name>[^\s']+)'?", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex SourceHost { get; }
 
@@ -62,6 +64,22 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
 
     public async Task<SetupAnswer> RunAsync(SetupRequest request, CancellationToken cancellationToken)
     {
+        // Its data directory may be damaged or empty.
+        if (request.Step == SetupStep.SetupStandDown)
+        {
+            await StandDownAsync(request);
+            return new();
+        }
+
+        if (!File.Exists(Path.Combine(programs.DataFolder, "PG_VERSION")))
+        {
+            return request.Step == SetupStep.SetupSurvey && File.Exists(_files.EmptyMark)
+                ? new()
+                : throw new ActionFailedException(
+                    $"{programs.DataFolder} holds no server. If the server has moved, start it and run 'ham4db-agent refresh' on its host."
+                );
+        }
+
         var version = int.Parse(
             (await File.ReadAllTextAsync(Path.Combine(programs.DataFolder, "PG_VERSION"), cancellationToken)).Split(
                 '.'
@@ -72,6 +90,8 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
         {
             case SetupStep.SetupSurvey when IsStoppedEmpty:
                 return new() { Version = $"{version}" };
+            case SetupStep.SetupSurvey when !_server.IsRunning:
+                return new() { Version = $"{version}", Problems = { LocalSuperuser.NotRunning } };
             case SetupStep.SetupSurvey:
                 return await SurveyAsync(request, version);
             case SetupStep.SetupConfigure:
@@ -88,6 +108,9 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
                 break;
             case SetupStep.SetupRestoreAccounts:
                 await RestoreAccountsAsync(request, version);
+                break;
+            case SetupStep.SetupTakeOver:
+                await TakeOverAsync(request, version);
                 break;
             case SetupStep.SetupPreviewSettings:
                 return await Chosen.PreviewAsync(request.Chosen);
@@ -151,6 +174,32 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
         await _sql.QueryAsync(PostgreSqlAccounts.Add(request, version));
     }
 
+    private async Task TakeOverAsync(SetupRequest request, int version)
+    {
+        await TakeOver.RunAsync();
+        await ConfigureAsync(request);
+        await Chosen.InheritAsync(Chosen.Read());
+        await _sql.QueryAsync(PostgreSqlAccounts.Add(request, version));
+        if (request.Owner is not null)
+        {
+            await _sql.QueryAsync(PostgreSqlAccounts.RestoreDatabase(request));
+        }
+    }
+
+    // A server that has been a member keeps its files. A new one, as after a major upgrade, gets the primary's.
+    private async Task StandDownAsync(SetupRequest request)
+    {
+        var rules = _server.IsRunning ? await _server.ReadSettingAsync("hba_file", CancellationToken.None) : "";
+        if (rules.Length > 0 && !AccessRules.HasOwn(await File.ReadAllTextAsync(rules)))
+        {
+            request.Installs = true;
+            await ConfigureAsync(request);
+        }
+
+        await _server.StopAsync(StopMode.StopFast, progress: null, CancellationToken.None);
+        DurableFile.Write(_files.EmptyMark, [], DurableFile.Private);
+    }
+
     private async Task AddDatabaseAsync(SetupRequest request)
     {
         var owners = await _sql.QueryAsync(
@@ -189,6 +238,7 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
             Version = $"{version}",
             HoldsData = await _sql.QueryAsync(HoldsData) is not ["f"],
             IsReplica = isReplica,
+            IsRestoring = await TakeOver.IsRestoringAsync(),
             Sources = { sources },
             Obstacles = { isReplica && sources.Length == 0 ? stopped : [] },
             PrivilegedAccounts = { await _sql.QueryAsync(PrivilegedUsers.OfPostgreSql) },

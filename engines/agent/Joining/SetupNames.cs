@@ -11,7 +11,7 @@ internal static class SetupNames
     {
         Login?[] needed = request.Step switch
         {
-            SetupStep.SetupRestoreAccounts when request.Owner is not null =>
+            SetupStep.SetupRestoreAccounts or SetupStep.SetupTakeOver when request.Owner is not null =>
             [
                 request.Manager,
                 request.Agent,
@@ -22,6 +22,8 @@ internal static class SetupNames
             SetupStep.SetupAddAccounts
             or SetupStep.SetupDropAccounts
             or SetupStep.SetupAwaitCopy
+            or SetupStep.SetupStandDown
+            or SetupStep.SetupTakeOver
             or SetupStep.SetupRestoreAccounts => [request.Manager, request.Agent, request.Replica],
             SetupStep.SetupAddDatabase => [request.Owner, new() { User = request.Database, Password = "-" }],
             SetupStep.SetupDropSlot

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Instances;
@@ -14,6 +15,7 @@ internal sealed class ReplicaAdmission(
     MySqlServer server,
     WriteLease lease,
     WitnessPoll witnesses,
+    PauseFile pause,
     TimeProvider time,
     ILogger logger
 ) : BackgroundService
@@ -36,7 +38,8 @@ internal sealed class ReplicaAdmission(
         using var timer = new PeriodicTimer(Interval, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            if (!lease.State.IsSuspended && (lease.IsRequired || lease.IsGranted || _change is not null))
+            var isPrimary = !pause.IsActive && (lease.IsRequired || lease.IsGranted);
+            if (!lease.State.IsSuspended && (isPrimary || _change is not null))
             {
                 await TryAdjustAsync(stoppingToken);
             }

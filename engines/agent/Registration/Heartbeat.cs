@@ -23,6 +23,7 @@ internal sealed class Heartbeat(
     ServerProof proof,
     OwnCertificate certificate,
     StateDiskWatch disk,
+    PauseFile pause,
     Watchdogs watchdogs,
     HttpClients clients,
     TimeProvider time,
@@ -40,6 +41,9 @@ internal sealed class Heartbeat(
         Task.WhenAll(
             options.Server.Addresses.Distinct().Select(server => AskSilenceAsync(server, primary, cancellationToken))
         );
+
+    /// <summary>Sends every manager a heartbeat out of turn. One that misses it gets the next regular one.</summary>
+    public Task TellNowAsync() => Task.WhenAll(options.Server.Addresses.Distinct().Select(TellNowAsync));
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -84,6 +88,23 @@ internal sealed class Heartbeat(
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException or ObjectDisposedException)
         {
             return TimeSpan.Zero;
+        }
+    }
+
+    private async Task TellNowAsync(Uri server)
+    {
+        if (_client is not { } client || !options.Server.Heartbeat)
+        {
+            return;
+        }
+
+        try
+        {
+            using var response = await SendAsync(client, server, Body(lease.State), CancellationToken.None);
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The regular heartbeats report a manager that does not respond.
         }
     }
 
@@ -289,7 +310,8 @@ internal sealed class Heartbeat(
             proof.Problem,
             certificate.Files?.FindNearExpiry(time.GetUtcNow()),
             disk.IsFull,
-            watchdogs.IsAnyBroken
+            watchdogs.IsAnyBroken,
+            pause.Read()?.Content
         );
 
     private HttpClient NewClient()

@@ -22,6 +22,7 @@ internal sealed record RegistrationBody(
     DateTimeOffset? CertificateExpiresAt,
     bool IsDiskFull,
     bool IsWatchdogBroken,
+    string? Pause,
     string? SilenceOf = null
 );
 

@@ -17,6 +17,7 @@ internal sealed class CrashRestart(
     ServerProof proof,
     OperationDesk desk,
     WriteLease lease,
+    PauseFile pauseFile,
     TimeProvider time,
     ILogger logger
 ) : BackgroundService
@@ -116,6 +117,7 @@ internal sealed class CrashRestart(
     private string? WhyNotStart() =>
         desk.State switch
         {
+            _ when pauseFile.IsActive => PauseFile.Reason,
             { FenceReason: not null } => "It is fenced.",
             { HalfBuiltBy: not null } => "Its data directory is incomplete.",
             _ when lease.State.IsSuspended => "It has no write lease.",

@@ -9,6 +9,8 @@ internal static class HealthCode
     public const string NotMonitored = "not-monitored";
     public const string StoreUnreachable = "store-unreachable";
     public const string ManagedElsewhere = "managed-elsewhere";
+    public const string Paused = "paused";
+    public const string PauseOverdue = "pause-overdue";
     public const string Recovering = "recovering";
     public const string NoPrimary = "no-primary";
     public const string PrimaryProblem = "primary-problem";

@@ -19,6 +19,9 @@ public sealed record HealthFacts(ClusterTopology Topology, IReadOnlyList<Finding
     /// <summary>This manager cannot reach the shared store, and does not know what the others have decided.</summary>
     public bool IsDetached { get; init; }
 
+    /// <summary>The pause; null if the cluster is not paused.</summary>
+    public PauseNotice? Pause { get; init; }
+
     /// <summary>A recovery is running.</summary>
     public bool IsRecovering { get; init; }
 

@@ -21,6 +21,11 @@ public static class HealthVerdict
     /// <summary>Judges a cluster.</summary>
     public static ClusterHealth Judge(HealthFacts facts)
     {
+        if (facts.Pause is { } pause)
+        {
+            return PauseHealth.Judge(facts.Topology, pause);
+        }
+
         List<HealthReason> failover = [.. OfFailover(facts)];
         var reasons = OfMonitoring(facts)
             .Concat(OfDoubt(facts))

@@ -5,6 +5,7 @@ internal static class LackCode
 {
     public const string NotObserved = "not-observed";
     public const string ManagedElsewhere = "managed-elsewhere";
+    public const string Paused = "paused";
     public const string TooFewServers = "too-few-servers";
     public const string NoPrimary = "no-primary";
     public const string ServerUnreachable = "server-unreachable";

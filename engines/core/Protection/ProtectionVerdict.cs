@@ -24,6 +24,13 @@ public static class ProtectionVerdict
             ]
         );
 
+    /// <summary>The verdict on a paused cluster.</summary>
+    public static ClusterProtection Paused { get; } =
+        new(
+            IsProtected: false,
+            [new(LackCode.Paused, "The cluster is paused.", "Run 'ham4db resume' when your work is done.", [])]
+        );
+
     /// <summary>Judges a cluster.</summary>
     public static ClusterProtection Judge(ProtectionFacts facts)
     {

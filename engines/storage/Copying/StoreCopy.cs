@@ -16,8 +16,7 @@ public sealed class StoreCopy(
 )
 {
     private const string Mark = "unfinishedcopy";
-    private const int BatchRows = 1000;
-    private const int BatchLength = 2_000_000;
+    private const int ReportedRows = 1000;
 
     private readonly Dictionary<string, long> rows = new(StringComparer.Ordinal);
 
@@ -62,72 +61,28 @@ public sealed class StoreCopy(
     {
         foreach (var table in (await TablesAsync(source, ct)).Union(await TablesAsync(target, ct)))
         {
-            var changes = new List<RowWrite>();
-            var length = 0;
             rows[table] = 0;
-            await foreach (var change in DifferencesAsync(table, ct))
+            var mirror = new TableMirror(source, target) { Seen = () => Count(table) };
+            if (!isCheck)
             {
-                if (isCheck)
-                {
-                    return false;
-                }
-                changes.Add(change);
-                length += change.Json?.Length ?? 0;
-                if (changes.Count < BatchRows && length < BatchLength)
-                {
-                    continue;
-                }
-                await target.WriteBatchAsync(table, changes, ct);
-                (changes, length) = ([], 0);
+                await mirror.RunAsync([table], ct);
+            }
+            else if (await mirror.DifferencesAsync(table, ct).AnyAsync(ct))
+            {
+                return false;
             }
 
-            await target.WriteBatchAsync(table, changes, ct);
             progress.Report((table, rows[table]));
         }
 
         return true;
     }
 
-    /// <summary>What has to be written so that a table of the target is that of the source. Both come in the same order.</summary>
-    private async IAsyncEnumerable<RowWrite> DifferencesAsync(
-        string table,
-        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken ct
-    )
+    private void Count(string table)
     {
-        await using var ours = source.QueryAsync(table, new(), ct).GetAsyncEnumerator(ct);
-        await using var theirs = target.QueryAsync(table, new(), ct).GetAsyncEnumerator(ct);
-        var (hasOurs, hasTheirs) = (await ours.MoveNextAsync(), await theirs.MoveNextAsync());
-        while (hasOurs || hasTheirs)
+        if (++rows[table] % ReportedRows == 0)
         {
-            var order =
-                !hasTheirs ? -1
-                : !hasOurs ? 1
-                : Compare(ours.Current, theirs.Current);
-            if (order > 0)
-            {
-                yield return new(WriteKind.Delete, theirs.Current.PartitionKey, theirs.Current.RowKey);
-            }
-            else if (order < 0 || ours.Current.Json != theirs.Current.Json)
-            {
-                yield return new(WriteKind.Upsert, ours.Current.PartitionKey, ours.Current.RowKey, ours.Current.Json);
-            }
-            if (order <= 0 && ++rows[table] % BatchRows == 0)
-            {
-                progress.Report((table, rows[table]));
-            }
-            if (order <= 0)
-            {
-                hasOurs = await ours.MoveNextAsync();
-            }
-            if (order >= 0)
-            {
-                hasTheirs = await theirs.MoveNextAsync();
-            }
+            progress.Report((table, rows[table]));
         }
     }
-
-    private static int Compare(StoredRow one, StoredRow other) =>
-        string.CompareOrdinal(one.PartitionKey, other.PartitionKey) is not 0 and var order
-            ? order
-            : string.CompareOrdinal(one.RowKey, other.RowKey);
 }

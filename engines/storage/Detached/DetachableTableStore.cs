@@ -18,6 +18,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     private readonly ITableStore _local;
     private readonly LocalCopy _copy;
     private readonly LocalChanges _changes;
+    private readonly KeptCopy _kept;
     private readonly CopiedTables _tables;
     private readonly TimeProvider _time;
     private readonly Action<StoreNotice> _tell;
@@ -25,9 +26,12 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _gate = new(1, 1);
     private readonly SemaphoreSlim _copying = new(1, 1);
+    private readonly SemaphoreSlim _attaching = new(1, 1);
     private readonly Task _following;
     private volatile ITableStore? _shared;
     private volatile StoreNotice? _detached;
+    private volatile bool _isKept;
+    private volatile bool _wasKept;
     private long _answeredAt;
     private long _generation;
     private long _position;
@@ -55,9 +59,11 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         _tables = tables;
         _copy = new LocalCopy(_local, tables, WriteCopiedAsync);
         _changes = new LocalChanges(_local, tables);
+        _kept = new KeptCopy(_local, tables, time);
         try
         {
-            _shared = open();
+            _isKept = _wasKept = _kept.FindIdAsync().GetAwaiter().GetResult() is not null;
+            _shared = _isKept ? throw new StoreUnavailableException("The store's cluster was paused.") : open();
             // A process that died while it was cut off has left what is yet to be merged.
             if (_changes.AnyAsync().GetAwaiter().GetResult())
             {
@@ -83,6 +89,9 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     /// <summary>Since when, and why, the copy is used; null while the shared store is.</summary>
     public StoreNotice? Detached => _detached;
+
+    /// <summary>Whether the shared store is left alone until <see cref="Release"/>.</summary>
+    public bool IsKept => _isKept;
 
     /// <inheritdoc/>
     public bool IsImmediate => true;
@@ -182,6 +191,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         _copy.Dispose();
         _gate.Dispose();
         _copying.Dispose();
+        _attaching.Dispose();
         _stop.Dispose();
     }
 
@@ -213,6 +223,52 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     /// <summary>Ends one <see cref="LeaveAsync"/>. The changes are merged as soon as the shared store answers.</summary>
     public void Return() => Interlocked.Decrement(ref _absences);
+
+    /// <summary>Writes the mark for <see cref="KeepAsync"/> into the shared store, if that can be reached.</summary>
+    public async Task MarkAsync(string id)
+    {
+        try
+        {
+            if (_detached is null)
+            {
+                await KeptCopy.MarkAsync(_shared!, id, _stop.Token);
+            }
+        }
+        catch (StoreUnavailableException)
+        {
+            // Without the mark, the store later counts as restored.
+        }
+    }
+
+    /// <summary>
+    /// Leaves the shared store until <see cref="Release"/>, also across restarts. If the store then lacks the mark, it
+    /// was restored or replaced, and is overwritten with the copy.
+    /// </summary>
+    /// <exception cref="StoreUnavailableException">There is no complete copy, or it cannot be written.</exception>
+    public async Task KeepAsync(string id, string reason)
+    {
+        if (_isKept && await _kept.FindIdAsync() == id)
+        {
+            return;
+        }
+
+        // This keeps a return to the shared store from coming between the steps.
+        await _attaching.WaitAsync(_stop.Token);
+        try
+        {
+            var shared = _detached is null && await TryCopyAsync() ? _shared : null;
+            await _kept.KeepAsync(shared, id, _stop.Token);
+            (_isKept, _wasKept) = (true, true);
+            await DetachAsync(reason);
+        }
+        finally
+        {
+            _attaching.Release();
+        }
+    }
+
+    /// <summary>Ends <see cref="KeepAsync"/>. The shared store is used again as soon as it answers.</summary>
+    public void Release() => _isKept = false;
 
     private static ValueTask CloseAsync(ITableStore? store) => (store as IAsyncDisposable)?.DisposeAsync() ?? default;
 
@@ -340,6 +396,10 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
                 {
                     await CopyAsync();
                 }
+                else if (_isKept)
+                {
+                    await DisconnectAsync();
+                }
                 else if (Volatile.Read(ref _absences) == 0)
                 {
                     await AttachAsync();
@@ -376,6 +436,31 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         }
     }
 
+    private async Task<bool> TryCopyAsync()
+    {
+        try
+        {
+            await CopyAsync();
+            return true;
+        }
+        catch (Exception exception) when (exception is StoreUnavailableException or OperationCanceledException && _copy.IsWhole)
+        {
+            return false;
+        }
+    }
+
+    // An open store would write to any of its servers that starts to accept writes. A new one also creates missing tables.
+    private async Task DisconnectAsync()
+    {
+        if (_shared is { } shared)
+        {
+            // Calls that began before the store was left may still use it.
+            await Task.Delay(Patience, _time, _stop.Token);
+            _shared = null;
+            await CloseAsync(shared);
+        }
+    }
+
     // What was read before the store was lost must not take the place of what has been decided since.
     private async Task WriteCopiedAsync(string table, IReadOnlyList<RowWrite> writes)
     {
@@ -396,12 +481,31 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     private async Task AttachAsync()
     {
+        await _attaching.WaitAsync(_stop.Token);
+        try
+        {
+            if (!_isKept)
+            {
+                await MergeAsync();
+            }
+        }
+        finally
+        {
+            _attaching.Release();
+        }
+    }
+
+    private async Task MergeAsync()
+    {
         var shared = _shared ??= await Task.Run(_open);
         await ((IChangeFeed)shared).GetPositionAsync(_stop.Token);
         await _gate.WaitAsync(_stop.Token);
         try
         {
+            await (_wasKept ? _kept.RestoreAsync(shared, _stop.Token) : Task.CompletedTask);
             await _changes.MergeAsync(shared, _stop.Token);
+            await (_wasKept ? _kept.EndAsync(_stop.Token) : Task.CompletedTask);
+            _wasKept = false;
             _copy.BeginAnew();
             Volatile.Write(ref _answeredAt, _time.GetTimestamp());
             Interlocked.Increment(ref _generation);

@@ -10,7 +10,8 @@ namespace Ham4Db.Storage;
 /// </summary>
 internal sealed class LocalChanges(ITableStore local, CopiedTables tables)
 {
-    private const string Table = "changedlocally";
+    public const string Table = "changedlocally";
+
     private const int MostAttempts = 20;
     private const int AtOnce = 16;
 

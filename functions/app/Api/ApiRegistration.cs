@@ -147,6 +147,7 @@ public static class ApiRegistration
             .AddEndpoints<JoinEndpoints>()
             .AddEndpoints<HostEndpoints>()
             .AddEndpoints<SetupEndpoints>()
+            .AddEndpoints<PauseEndpoints>()
             .AddEndpoints<ServerSettingsEndpoints>()
             .AddEndpoints<SeedEndpoints>()
             .AddEndpoints<MeasurementEndpoints>()

@@ -8,6 +8,9 @@ public sealed partial record Ham4DbOptions
     /// <summary>The settings of joined hosts and their clusters. They come from the store, so they are no key.</summary>
     internal StoredSettings Stored { get; set; } = StoredSettings.None;
 
+    /// <summary>The pauses of clusters. They come from the agents, so they are no key.</summary>
+    internal KnownPauses Pauses { get; } = new();
+
     /// <summary>Must equal each agent's <c>Access:Token</c>.</summary>
     [OptionRule(Secret = true)]
     public string AgentToken { get; init; } = "";

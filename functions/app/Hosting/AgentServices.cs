@@ -19,6 +19,7 @@ internal static class AgentServices
             .AddSingleton<MisdirectedAgents>()
             .AddSingleton<AgentTestimony>()
             .AddSingleton<AgentTerms>()
+            .AddSingleton<AgentPauses>()
             .AddSingleton<RebuildAgents>()
             .AddSingleton<KeptData>()
             .AddSingleton<DataOwnership>()

@@ -5,7 +5,6 @@ using Ham4Db.Core.Ports;
 using Ham4Db.Core.Protection;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
-using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Monitoring;
 
@@ -132,18 +131,6 @@ public sealed partial class AccountUpkeep(
     private SetupRequest RequestFor(InstanceKey key, ClusterAccounts accounts)
     {
         var cluster = options.Stored.ClusterOf(key.Host)!;
-        var request = accounts.ToRequest(SetupStep.SetupRestoreAccounts, cluster.UsesTls);
-        if (
-            StoreAddress.IsOne(options.Storage)
-            && StoreAddress.Parse(options.Storage) is var store
-            && cluster.Databases.ContainsKey(store.User)
-            && store.Hosts.Any(host => cluster.Hosts.Contains(host.Name))
-        )
-        {
-            request.Database = store.Schema;
-            request.Owner = new() { User = store.User, Password = store.Password };
-        }
-
-        return request;
+        return accounts.ToRequest(SetupStep.SetupRestoreAccounts, cluster.UsesTls).WithStoreOn(cluster, options);
     }
 }

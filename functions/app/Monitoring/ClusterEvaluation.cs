@@ -12,6 +12,7 @@ public sealed class ClusterEvaluation(
     FullProbes probes,
     RecoveryTrigger trigger,
     TermExchange terms,
+    PauseUpkeep pause,
     OrphanedWork orphans,
     DetachedTerm detached,
     UnsettledWork unsettled,
@@ -107,6 +108,13 @@ public sealed class ClusterEvaluation(
         CancellationToken cancellationToken
     )
     {
+        pause.Begin();
+        if (pause.IsPaused)
+        {
+            await OnlyReportAsync(topology, findings, client, cancellationToken);
+            return;
+        }
+
         // A full disk does not hold this fence back.
         await stale.RunAsync(topology, findings, cancellationToken);
 
@@ -141,7 +149,8 @@ public sealed class ClusterEvaluation(
             }
         }
 
-        if (await detached.IsBehindAsync(topology, client, cancellationToken))
+        // The agents' answers also show a pause that this manager has not heard of.
+        if (await detached.IsBehindAsync(topology, client, cancellationToken) || pause.IsPaused)
         {
             await writer.WriteAsync(record, topology, cancellationToken);
             return;
@@ -165,6 +174,23 @@ public sealed class ClusterEvaluation(
         await health.RunAsync(record, topology, client, cancellationToken);
         await protection.RunAsync(record, topology, client, cancellationToken);
         await stalls.CheckAsync(record, client, cancellationToken);
+    }
+
+    private async Task OnlyReportAsync(
+        ClusterTopology topology,
+        IReadOnlyList<Finding> findings,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var record = await writer.DescribeAsync(topology, findings, cancellationToken);
+        await writer.WriteAsync(record, topology, cancellationToken);
+        if (record.Pause is { IsOverdue: true })
+        {
+            await health.RunAsync(record, topology, client, cancellationToken);
+        }
+
+        await protection.RunAsync(record, topology, client, cancellationToken);
     }
 
     private string? WhyNoRoom() =>

@@ -24,6 +24,7 @@ public sealed class ClusterMonitor(
     DiskWatch disks,
     SetupWatch setups,
     SlotUpkeep slots,
+    PauseUpkeep pause,
     IServiceScope scope,
     MembershipReconciler membership,
     TimeProvider time,
@@ -146,7 +147,7 @@ public sealed class ClusterMonitor(
         await evaluation.RunAsync(client, cancellationToken);
         pseudoGtid.WriteIfDue(cluster.Topology, cancellationToken);
         BeginWatches(cancellationToken);
-        if (_reconciling.IsCompleted)
+        if (_reconciling.IsCompleted && !pause.IsPaused)
         {
             _reconciling = LogFailureAsync(() =>
                 membership.RunAsync(cluster.Id, [.. cluster.Members], client, cancellationToken)

@@ -47,6 +47,7 @@ public static class ClusterScope
             .AddScoped<DiskWatch>()
             .AddScoped<SetupWatch>()
             .AddScoped<SlotUpkeep>()
+            .AddScoped<PauseUpkeep>()
             .AddSingleton<SetupInspection>()
             .AddSingleton<OwnParts>()
             .AddSingleton<AccessChecks>()

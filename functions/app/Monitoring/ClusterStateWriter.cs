@@ -52,6 +52,7 @@ public sealed class ClusterStateWriter(
             Outlook = primary is { IsLastCheckValid: true }
                 ? await forecast.MakeAsync(topology, primary, names, cluster.State, unroutable, cancellationToken)
                 : null,
+            Pause = options.Pauses.Find(topology)?.ToNotice(time.GetUtcNow()),
             Unroutable = unroutable,
             Findings = findings,
             FailedChecks =
@@ -94,9 +95,8 @@ public sealed class ClusterStateWriter(
         // While a recovery runs it publishes the primary itself.
         var described = FleetJson.Write(record);
         if (
-            cluster.State.ActiveRecovery is null
-            && described != _described
-            && (await store.States.GetAsync(cluster.Id, cancellationToken)).ActiveRecovery is null
+            described != _described
+            && (record.Pause is not null || await IsBetweenRecoveriesAsync(cancellationToken))
         )
         {
             await store.Clusters.SaveAsync(record, cancellationToken);
@@ -106,6 +106,10 @@ public sealed class ClusterStateWriter(
         await WriteHeartbeatAsync(cancellationToken);
         await _history.RecordAsync(topology, cancellationToken);
     }
+
+    private async Task<bool> IsBetweenRecoveriesAsync(CancellationToken cancellationToken) =>
+        cluster.State.ActiveRecovery is null
+        && (await store.States.GetAsync(cluster.Id, cancellationToken)).ActiveRecovery is null;
 
     // A store on this cluster moves its positions with every logged write, so logging them would never end.
     private RowReplication ReplicationOf(List<StoredMember> changed)

@@ -41,7 +41,8 @@ public sealed class ProtectionAnnouncer(
         var now = time.GetUtcNow();
         var view = new ClusterView(record, topology, state, new Heartbeat(now, "", 0), options, now);
         var protection = StoredProtection.Of(view, await globalSwitch.ReadAsync(cancellationToken));
-        _lostAt = protection.IsProtected || IsPlanned(protection, topology) ? null : _lostAt ?? time.GetTimestamp();
+        var isPlanned = record.Pause is { } pause ? !pause.IsOverdue : IsPlanned(protection, topology);
+        _lostAt = protection.IsProtected || isPlanned ? null : _lostAt ?? time.GetTimestamp();
         var isNews = state.IsUnprotectedAnnounced
             ? protection.IsProtected
             : _lostAt is { } since

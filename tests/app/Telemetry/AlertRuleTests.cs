@@ -19,6 +19,8 @@ public sealed class AlertRuleTests
     [InlineData("semi-sync timed out", "Ham4DbDurabilityLost")]
     [InlineData("lost agent", "Ham4DbOwnPartFailing")]
     [InlineData("no manager", "Ham4DbNotWatching")]
+    [InlineData("paused")]
+    [InlineData("paused too long", "Ham4DbClusterDown", "Ham4DbFailoverNotReady", "Ham4DbPauseForgotten")]
     [InlineData("was protected", "Ham4DbProtectionLost")]
     public async Task Exactly_the_expected_alerts_fire(string fault, params string[] expected)
     {
@@ -96,6 +98,9 @@ public sealed class AlertRuleTests
                 Primary = keys[0],
                 Outlook = new(keys[^1], []),
                 FailedChecks = fault == "lost agent" ? [new(CheckTopic.Agents, CheckStatus.Warn, "")] : [],
+                Pause = fault is "paused" or "paused too long"
+                    ? new("dba", "", default, default, IsOverdue: fault != "paused", HoldsApplications: true)
+                    : null,
             },
             Cancelled
         );

@@ -216,6 +216,7 @@ internal sealed class WriteLeases(
         var cluster = FleetReader.Describe(topology, options);
         return ClusterFilters.Matches(options.RecoverMasterClusterFilters, cluster.Name, cluster.Alias)
             && !ObserveOnly.Applies(options, cluster.Name, cluster.Alias)
+            && options.Pauses.Find(topology) is null
             && OtherManagers.Of(topology) is null;
     }
 

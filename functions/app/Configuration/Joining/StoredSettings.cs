@@ -65,6 +65,17 @@ internal sealed class StoredSettings
 
     public ManagedCluster? FindCluster(string name) => Clusters.FirstOrDefault(cluster => cluster.Name == name);
 
+    /// <summary>A host's name for what an operator has typed. "ham4db hosts" and "ham4db topology" print it with its port.</summary>
+    public string NameOf(string? typed)
+    {
+        var given = (typed ?? "").ToLowerInvariant();
+        return Hosts.FirstOrDefault(host => given == $"{host.Name}:{host.Port}" || given == $"{host.Key}")?.Name ?? given;
+    }
+
+    /// <summary>The servers of a cluster's hosts; none for an unknown cluster.</summary>
+    public List<InstanceKey> ServersOf(string cluster) =>
+        [.. HostsBeside(FindCluster(cluster)?.Hosts ?? []).Select(host => host.Key)];
+
     public ManagedCluster? ClusterOf(string host) => _members.GetValueOrDefault(host).Cluster;
 
     /// <summary>Passwords go only to the server that a host has joined with, never to another port there.</summary>
@@ -100,6 +111,10 @@ internal sealed class StoredSettings
     /// <summary>The hosts of the cluster that contains one of these servers.</summary>
     public IEnumerable<JoinedHost> HostsBeside(IEnumerable<string> names) =>
         names.SelectMany(name => ClusterOf(name)?.Hosts ?? []).Distinct().Select(FindHost).OfType<JoinedHost>();
+
+    /// <summary>These servers, and those of their cluster's hosts that are no members at present.</summary>
+    public List<InstanceKey> ServersBeside(IReadOnlyCollection<InstanceKey> members) =>
+        [.. members.Union(HostsBeside(members.Select(key => key.Host)).Select(host => host.Key))];
 
     private (ManagedCluster? Cluster, ClusterAccounts? Accounts) MemberAt(InstanceKey key) =>
         FindHost(key.Host) is { RemovedAt: null } host && (host.Port, host.Key.Engine) == (key.Port, key.Engine)

@@ -41,6 +41,14 @@ public sealed partial class ClusterEntity
         return true;
     }
 
+    /// <summary>Makes the server that an operator has chosen the only member.</summary>
+    /// <returns>The epoch of the term.</returns>
+    public async Task<long> BeginAgain(BeginAgain request)
+    {
+        var decided = await DecideAsync(state => ResumeTransitions.BeginAgain(state, request, Now));
+        return decided.Term is { } term && term.Key == request.Primary && term.Epoch > request.Epoch ? term.Epoch : 0;
+    }
+
     /// <summary>Gives the old primary of the running failover a new term.</summary>
     /// <returns>False when the recovery is no longer the active one.</returns>
     public async Task<bool> Reinstate(Reinstate undo)

@@ -30,6 +30,7 @@ internal static class StoredHealth
         HealthVerdict.Judge(
             new HealthFacts(view.Topology, view.Findings)
             {
+                Pause = view.Record.Pause,
                 IsStale = view.IsStale,
                 IsDetached = view.DetachedSince is not null,
                 HoldsStore = view.DetachedSince is not null && HoldsStore(view),
@@ -58,6 +59,11 @@ internal static class StoredHealth
 
     public static FailoverHold? HoldOf(ClusterView view, GlobalSwitch global)
     {
+        if (view.Record.Pause is not null)
+        {
+            return new(ObserveOnly.Paused, $"ham4db resume {view.Record.ClusterId}");
+        }
+
         if (HoldView.OfFailover(view, global) is not { } hold)
         {
             return null;

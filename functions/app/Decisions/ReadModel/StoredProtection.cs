@@ -33,6 +33,11 @@ internal static class StoredProtection
         IReadOnlyList<ServerSetup>? setups
     )
     {
+        if (view.Record.Pause is not null)
+        {
+            return ProtectionVerdict.Paused;
+        }
+
         // The cluster's row is not updated during a recovery.
         var isCurrent = !view.IsStale && view.State.ActiveRecovery is null;
         var gate = Policies.ForGate(view.Options, topology, isWithoutStore: view.DetachedSince is not null);

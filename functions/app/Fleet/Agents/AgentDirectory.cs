@@ -69,6 +69,7 @@ public sealed class AgentDirectory(
             var rows = (await store.Agents.ListAsync(cancellationToken)).ToDictionary(record => record.Report.Id);
             foreach (var (id, row) in rows)
             {
+                NotePause(row);
                 _entries.AddOrUpdate(
                     id,
                     _ => new Entry(row, row),
@@ -156,6 +157,7 @@ public sealed class AgentDirectory(
             report = before.Report;
         }
         var present = new AgentRecord(report, host, before?.FirstSeenAt ?? now, now);
+        NotePause(present);
         var isWritten = AgentFreshness.IsWriteDue(known?.Stored, present);
         var stored = known?.Stored;
         try
@@ -183,6 +185,18 @@ public sealed class AgentDirectory(
         }
         return (present, before, isWritten);
     }
+
+    /// <summary>Takes the pause that came with another answer of a server's agent.</summary>
+    public void NotePause(InstanceKey key, string? content)
+    {
+        if (AgentPauses.Parse(content) is { } pause)
+        {
+            options.Pauses.Note(key, pause);
+        }
+    }
+
+    /// <summary>Whether the cluster that has these servers is paused.</summary>
+    public bool IsPaused(IEnumerable<InstanceKey> servers) => options.Pauses.Find(servers) is not null;
 
     /// <summary>Whether the latest heartbeat of an agent came to this process, so that its time is exact.</summary>
     public bool IsHeardHere(string id) => _entries.TryGetValue(id, out var entry) && entry.IsHeardHere;
@@ -220,6 +234,15 @@ public sealed class AgentDirectory(
     public void Dispose() => _reading.Dispose();
 
     private static InstanceKey Plain(InstanceKey key) => key with { Host = key.Host.ToLowerInvariant() };
+
+    private void NotePause(AgentRecord agent)
+    {
+        if (agent is { Report.Pause: { } pause, Instance: { } key })
+        {
+            options.Pauses.Note(key, pause);
+            options.Pauses.Note(key with { Host = agent.Report.Address }, pause);
+        }
+    }
 
     // Without the lock, an index that was built earlier could replace one with a newer agent.
     private void Index()

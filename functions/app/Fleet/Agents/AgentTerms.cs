@@ -232,6 +232,7 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client, TimePr
         try
         {
             var kept = await client.KeepTermAsync(agent, request, timeout, CancellationToken.None);
+            agents.NotePause(key, kept.Pause?.Content);
             if (kept.ClusterId == clusterId && kept.Epoch < HighestEpoch)
             {
                 _epochs.AddOrUpdate(clusterId, (long)kept.Epoch, (_, known) => Math.Max(known, (long)kept.Epoch));

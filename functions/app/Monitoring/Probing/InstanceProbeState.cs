@@ -99,6 +99,9 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
         Unjudged = isTold || _postponed >= MostPostponed ? null : before;
     }
 
+    /// <summary>Forgets how it was, as if it had just been discovered.</summary>
+    public void BeginAnew(ClusterMember discovered) => (Member, Unjudged) = (discovered, null);
+
     /// <summary>Makes a full probe due now.</summary>
     public void ProbeSoon() => NextProbe = DateTimeOffset.MinValue;
 

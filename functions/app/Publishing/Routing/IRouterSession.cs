@@ -33,6 +33,10 @@ internal interface IRouterSession : IAsyncDisposable
     /// <summary>Makes new work wait, and returns when open transactions have ended. Cancellation leaves the hold in place.</summary>
     Task HoldAsync(CancellationToken cancellationToken);
 
+    /// <summary>Lets no application through until the router is pointed and released again.</summary>
+    Task CloseAsync(CancellationToken cancellationToken) =>
+        IsPaused ? Task.CompletedTask : HoldAsync(cancellationToken);
+
     /// <summary>Sends writes to the primary only, and reads to the readable replicas.</summary>
     Task PointAsync(RouteTarget target, CancellationToken cancellationToken);
 

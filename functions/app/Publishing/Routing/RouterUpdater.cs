@@ -17,6 +17,7 @@ public sealed class RouterUpdater(
 )
 {
     private const int MaxProblemLength = 300;
+    private const long ClosedRevision = -1;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(1);
@@ -85,7 +86,9 @@ public sealed class RouterUpdater(
         {
             var started = time.GetUtcNow();
             var view = await ReadAsync(clusterId);
-            var after = await TryApplyAsync(router, route, before, view, proven);
+            var after = ApplicationHold.Applies(options, view.Topology)
+                ? await TryCloseAsync(router, before, view)
+                : await TryApplyAsync(router, route, before, view, proven);
             var revision = route.Revision;
             route = await store.Routes.UpdateAsync(
                 clusterId,
@@ -109,6 +112,33 @@ public sealed class RouterUpdater(
             {
                 Routers = [.. route.Routers.Select(other => other.Id == status.Id ? status : other)],
             };
+
+    // The router then counts as behind, so that any manager releases it afterward.
+    private async Task<RouterStatus> TryCloseAsync(Router router, RouterStatus status, ClusterView view)
+    {
+        if (
+            _confirmed.TryGetValue(router.Id, out var last)
+            && last.Wanted == nameof(ApplicationHold)
+            && time.GetElapsedTime(last.At) < router.ReadBack
+        )
+        {
+            return status;
+        }
+
+        using var deadline = new CancellationTokenSource(Timeout, time);
+        var closed = status with { Revision = ClosedRevision };
+        try
+        {
+            await using var session = await router.OpenAsync([.. view.Topology.Members.Keys], deadline.Token);
+            await session.CloseAsync(deadline.Token);
+            _confirmed[router.Id] = (nameof(ApplicationHold), time.GetTimestamp());
+            return closed with { Problem = "", HasFailed = false };
+        }
+        catch (Exception exception)
+        {
+            return closed with { Problem = Describe(router, exception), HasFailed = true };
+        }
+    }
 
     private async Task<RouterStatus> TryApplyAsync(
         Router router,
@@ -367,12 +397,13 @@ public sealed class RouterUpdater(
         {
             RoutingLog.Problem(logger, after.Problem);
         }
-        else
+        else if (after.Revision != ClosedRevision)
         {
             RoutingLog.Pointed(logger, router.Name, route.Primary);
         }
 
-        if (route.RecoveryUid.Length > 0 && before.Revision != route.Revision)
+        var isHoldInvolved = before.Revision == ClosedRevision || after.Revision == ClosedRevision;
+        if (route.RecoveryUid.Length > 0 && before.Revision != route.Revision && !isHoldInvolved)
         {
             var error = after.HasFailed ? after.Problem : "";
             var step = new RecoveryStepRecord(

@@ -10,6 +10,7 @@ internal static class TrafficRoles
 {
     // A round of probes waits for the next tick, and then for members that time out.
     private const int RoundSeconds = 3;
+    private const string Held = "An operator holds applications back.";
 
     /// <summary>The only writable primary, as seen since the last promotion; null if the probes prove none.</summary>
     public static InstanceKey? Observed(ClusterTopology topology, ClusterState state)
@@ -36,7 +37,14 @@ internal static class TrafficRoles
     /// <param name="areWritesStopped">The running switchover has begun its write stop and has not undone it.</param>
     public static RoleCheck Primary(ClusterView view, ClusterRoute? route, bool areWritesStopped)
     {
-        var decided = Observed(view.Topology, view.State) ?? route?.Primary ?? view.Topology.Primary?.Key;
+        if (ApplicationHold.Applies(view.Options, view.Topology))
+        {
+            return RoleCheck.No(Held);
+        }
+
+        // During a pause, a server that accepts writes may be a restore that its operator has yet to check.
+        var observed = view.Options.Pauses.Find(view.Topology) is null ? Observed(view.Topology, view.State) : null;
+        var decided = observed ?? route?.Primary ?? view.Topology.Primary?.Key;
         if (decided is not { } key || !view.Topology.Members.TryGetValue(key, out var member))
         {
             return RoleCheck.No("No primary is known.") with { IsGuess = true };
@@ -61,6 +69,11 @@ internal static class TrafficRoles
     /// <summary>Whether a member is a replica that may be read from.</summary>
     public static RoleCheck Replica(ClusterView view, ClusterMember member, int maxLagSeconds)
     {
+        if (ApplicationHold.Applies(view.Options, view.Topology))
+        {
+            return RoleCheck.No(Held);
+        }
+
         var excluded = member switch
         {
             { InMaintenance: true } => "is under maintenance",

@@ -12,6 +12,7 @@ public static class ClusterOperations
     public const string AnnounceProtection = "AnnounceProtection";
     public const string AdoptTerm = "AdoptTerm";
     public const string ApproveRejoin = "ApproveRejoin";
+    public const string BeginAgain = "BeginAgain";
     public const string BeginDowntime = "BeginDowntime";
     public const string BeginMaintenance = "BeginMaintenance";
     public const string BeginPromotion = "BeginPromotion";

@@ -89,7 +89,10 @@ internal sealed class AccountSteps(
 
     public async Task DropAsync(SetupAttempt attempt)
     {
-        if (SpareOf(attempt) is not { } retired)
+        var other = attempt.Cluster.Run.DropsOtherAccounts
+            ? ClusterAccounts.After(ClusterAccounts.Decrypt(attempt.Cluster.Accounts, Secret))
+            : null;
+        if ((other ?? SpareOf(attempt)) is not { } retired)
         {
             return;
         }

@@ -104,7 +104,9 @@ internal sealed class ClusterSteps(
             await store.Members.ListAsync(probed.ClusterId, attempt.Cancellation),
             state
         );
-        var acknowledgers = Math.Max(1, topology.Desired.Durability.Acknowledgers);
+        var replicas = probed.ReplicasOf(PrimaryOf(probed).Key).Count;
+        var beforePause = Math.Min(attempt.Cluster.Run.Resumption?.Acknowledgers ?? 0, replicas - 1);
+        var acknowledgers = Math.Max(Math.Max(1, beforePause), topology.Desired.Durability.Acknowledgers);
         var desired = DesiredStateLearner.Change(
             topology,
             acknowledgers,

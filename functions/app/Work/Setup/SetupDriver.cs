@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Configuration;
+
 namespace Ham4Db.Functions.Work;
 
 /// <summary>Attempts the current step of a change of the setup, and records the outcome.</summary>
@@ -8,6 +10,7 @@ internal sealed class SetupDriver(
     ClusterSteps clusters,
     AdoptionSteps adoption,
     Audit audit,
+    Ham4DbOptions options,
     TimeProvider time
 ) : IWorkDriver<ManagedCluster>
 {
@@ -57,6 +60,11 @@ internal sealed class SetupDriver(
     /// <returns>What a long step is doing; null once the step is done.</returns>
     private async Task<string?> RunAsync(SetupAttempt attempt)
     {
+        if (options.Pauses.Find(attempt.Hosts.Select(host => host.Key)) is not null)
+        {
+            return "Waiting for the end of the pause.";
+        }
+
         switch (attempt.Step.Kind)
         {
             case SetupTaskKind.Copy:

@@ -25,6 +25,13 @@ internal sealed class SetupPlan(string name, SetupAction action, IReadOnlyList<s
 
     public bool FromBackup { get; private set; }
 
+    public bool DropsOtherAccounts { get; set; }
+
+    /// <summary>The encrypted accounts that replace ones whose passwords the managers have lost; null for none.</summary>
+    public string? NewAccounts { get; set; }
+
+    public Resumption? Resumption { get; init; }
+
     public List<SetupTask> Steps { get; } = [];
 
     public List<string> Notes { get; } = [];
@@ -61,6 +68,8 @@ internal sealed class SetupPlan(string name, SetupAction action, IReadOnlyList<s
             Degrades = Degrades,
             IsConfirmed = IsConfirmed,
             FromBackup = FromBackup,
+            DropsOtherAccounts = DropsOtherAccounts,
+            Resumption = Resumption,
             Steps = Steps,
             Notes = Notes,
             StepStartedAt = now,

@@ -28,6 +28,8 @@ internal sealed class SetupRequests(
                         Hosts = plan.Hosts,
                         Installed = plan.Installed,
                         UsesTls = plan.UsesTls,
+                        DataLoss = plan.Resumption is null ? now?.DataLoss : null,
+                        SpareAccounts = plan.NewAccounts ?? now?.SpareAccounts,
                         Run = run,
                     },
             cancellationToken

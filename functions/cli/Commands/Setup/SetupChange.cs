@@ -52,8 +52,20 @@ internal sealed class SetupChange(
             "Checking the hosts and their ports",
             cancellationToken
         );
+        return await ReportAsync(run, name, answer, follows: !isDryRun && waits, cancellationToken);
+    }
+
+    /// <summary>Prints a change that was planned or started, and follows it to its end if asked to.</summary>
+    /// <exception cref="CliException">It was refused, or has failed.</exception>
+    public static async Task<SetupView> ReportAsync(
+        CommandRun run,
+        string name,
+        ApiAnswer answer,
+        bool follows,
+        CancellationToken cancellationToken
+    )
+    {
         var view = answer.Read<SetupView>();
-        var follows = !isDryRun && waits;
         run.Print(follows ? [] : view.Steps.Select((step, index) => $"{index + 1}. {step}"));
         if (follows)
         {

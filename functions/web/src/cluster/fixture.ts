@@ -43,7 +43,7 @@ export const verdict = (state: HealthState, code: string, description = ''): Pic
 /** A healthy, protected cluster for unit tests. */
 export const cluster = (change: Partial<ClusterSummary> = {}): ClusterSummary => ({
   clusterId: 'c1', name: 'db1:3306', alias: 'shop', domain: '', primary: key('db1'), durability: 'asynchronous', instances: 3, instancesWithProblems: 0, lagSeconds: null,
-  findings: [], outlook: { candidate: key('db2'), blockers: [], blocksCommits: false }, answers: [], isRecovering: false, probedAt: null, isStale: false, failoverHold: null,
+  findings: [], outlook: { candidate: key('db2'), blockers: [], blocksCommits: false }, answers: [], isRecovering: false, probedAt: null, isStale: false, pause: null, failoverHold: null,
   health: { state: 'healthy', reasons: [], isFailoverReady: true }, protection: { isProtected: true, lacks: [], isFailingOver: false }, ...change,
 });
 

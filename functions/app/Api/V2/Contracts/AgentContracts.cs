@@ -89,6 +89,7 @@ internal sealed record AgentView(
 /// <param name="SilenceOf">Asks for how long the agent of this primary has not requested its write lease.</param>
 /// <param name="IsDiskFull">The agent cannot write to its state directory.</param>
 /// <param name="IsWatchdogBroken">The agent cannot use the hardware watchdog that is configured.</param>
+/// <param name="Pause">The latest start or end of a pause, as a manager has given it to the agent.</param>
 internal sealed record AgentBody(
     string? Engine,
     string? Address,
@@ -107,7 +108,8 @@ internal sealed record AgentBody(
     DateTimeOffset? CertificateExpiresAt = null,
     string? SilenceOf = null,
     bool? IsDiskFull = null,
-    bool? IsWatchdogBroken = null
+    bool? IsWatchdogBroken = null,
+    string? Pause = null
 );
 
 /// <summary>An agent's request for its server's write lease.</summary>

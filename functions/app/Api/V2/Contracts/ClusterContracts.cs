@@ -24,6 +24,7 @@ namespace Ham4Db.Functions.Api;
 /// <param name="FailoverHold">What would keep a failover from starting automatically now; null for nothing.</param>
 /// <param name="Health">The verdict on the cluster, with its reasons.</param>
 /// <param name="Protection">Whether it is protected, and what it lacks.</param>
+/// <param name="Pause">Its pause; null if it is not paused.</param>
 internal sealed record ClusterSummary(
     string ClusterId,
     string Name,
@@ -42,7 +43,8 @@ internal sealed record ClusterSummary(
     bool IsStale,
     HoldView? FailoverHold,
     ClusterHealth Health,
-    ClusterProtection Protection
+    ClusterProtection Protection,
+    PauseNotice? Pause
 )
 {
     public static ClusterSummary Of(ClusterView view, GlobalSwitch global) =>
@@ -64,7 +66,8 @@ internal sealed record ClusterSummary(
             view.IsStale,
             HoldView.OfFailover(view, global),
             StoredHealth.Of(view, global),
-            StoredProtection.Of(view, global)
+            StoredProtection.Of(view, global),
+            view.Record.Pause
         );
 
     private static long? LagOf(KnownInstance instance) =>

@@ -106,6 +106,7 @@ internal sealed class AgentEndpoints(
             CertificateExpiresAt = body.CertificateExpiresAt,
             IsDiskFull = body.IsDiskFull ?? false,
             IsWatchdogBroken = body.IsWatchdogBroken ?? false,
+            Pause = AgentPauses.Parse(body.Pause),
         };
         HostAuthenticator.EnsureOwn(context, report);
         var answer = body.IdentityProblem is { Length: > 0 } problem

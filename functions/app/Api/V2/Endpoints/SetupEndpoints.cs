@@ -44,11 +44,6 @@ internal sealed class SetupEndpoints(
 
     private static JsonHttpResult<SetupView> Show(SetupView view) => TypedResults.Json(view, V2Json.Options);
 
-    // "ham4db hosts" and "ham4db topology" print a host with its server's port.
-    private string NameOf(string given) =>
-        options.Stored.Hosts.FirstOrDefault(host => given == $"{host.Name}:{host.Port}" || given == $"{host.Key}")?.Name
-        ?? given;
-
     private async Task<JsonHttpResult<SetupView>> GetAsync(string name, CancellationToken cancellationToken)
     {
         var settings = enrollment.IsEnabled ? await enrollment.ReadAsync(cancellationToken) : StoredSettings.None;
@@ -68,7 +63,7 @@ internal sealed class SetupEndpoints(
     )
     {
         var body = await V2Body.ReadAsync<SetupBody>(context.Request, Example, none: null, cancellationToken);
-        List<string> hosts = [.. (body.Hosts ?? []).Select(host => NameOf((host ?? "").ToLowerInvariant()))];
+        List<string> hosts = [.. (body.Hosts ?? []).Select(host => options.Stored.NameOf(host))];
         if (
             body.Action is not { } action
             || !Enum.IsDefined(action)
@@ -88,6 +83,11 @@ internal sealed class SetupEndpoints(
         if (body.FromBackup == true && action != SetupAction.Add)
         {
             throw OperationException.Invalid("fromBackup applies only to the action add.");
+        }
+
+        if (options.Pauses.Find(options.Stored.ServersOf(name)) is not null)
+        {
+            throw OperationException.Refused(ObserveOnly.Paused);
         }
 
         var caller = context.Caller();

@@ -158,7 +158,7 @@ public sealed class PrimaryClaim : IAsyncDisposable
         return isNewest
             ? hadToWait
             : throw new RecoverySupersededException(
-                $"The agents know of a newer recovery than {_ticket.Uid} (epoch {_ticket.Epoch}). Nothing was changed."
+                $"The agents know of a newer recovery than {_ticket.Uid} (epoch {_ticket.Epoch}), or of a pause. Nothing was changed."
             );
     }
 

@@ -12,6 +12,7 @@ public sealed class PrimaryLock(
     FleetStore store,
     SupersededSessions superseded,
     AgentTerms terms,
+    AgentDirectory agents,
     BackgroundTasks background,
     TimeProvider time,
     Random random
@@ -92,7 +93,7 @@ public sealed class PrimaryLock(
         return !isBehind && await SaveTermAsync(ticket, TermCopy.Succeeding(copy, state), servers, running);
     }
 
-    // Agents also know of a newer recovery that this manager's store has missed.
+    // Agents also know of a newer recovery that this manager's store has missed, and of a pause that has just begun.
     private async Task<bool> SaveTermAsync(
         EpochTicket ticket,
         ClusterState state,
@@ -106,6 +107,6 @@ public sealed class PrimaryLock(
         }
 
         await terms.PersistAsync(ticket.ClusterId, state, servers, running);
-        return terms.EpochOf(ticket.ClusterId) <= ticket.Epoch;
+        return terms.EpochOf(ticket.ClusterId) <= ticket.Epoch && (state.ActiveRecovery?.Plan is not null || !agents.IsPaused(servers));
     }
 }

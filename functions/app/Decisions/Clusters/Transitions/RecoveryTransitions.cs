@@ -27,6 +27,14 @@ internal static class RecoveryTransitions
             return state;
         }
 
+        if (options.Pauses.Find(TermCopy.MembersOf(state).Append(request.Primary)) is not null)
+        {
+            return state with
+            {
+                Block = new BlockedRecovery(request.Primary, request.Code, ObserveOnly.Paused, "", now, Until: null),
+            };
+        }
+
         if (request.IsResumed)
         {
             return Resume(state, request, manager, now);

@@ -134,6 +134,12 @@ internal sealed class HAProxySession(
             cancellationToken
         );
 
+    public async Task CloseAsync(CancellationToken cancellationToken)
+    {
+        var open = writers.Concat(readers).Where(server => !server.IsDisabled || server.HasSessions);
+        await RunAsync(await HAProxyClients.DisableAsync(admin, [.. open], cancellationToken), cancellationToken);
+    }
+
     public async Task PointAsync(RouteTarget target, CancellationToken cancellationToken)
     {
         if (Lacks(target.Primary) && MayAddServer)

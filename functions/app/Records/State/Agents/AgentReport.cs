@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Ham4Db.Functions.Records;
 
 /// <summary>What an agent says of itself with each heartbeat.</summary>
@@ -53,6 +55,10 @@ public sealed record AgentReport
 
     /// <summary>The agent cannot use the hardware watchdog that is configured.</summary>
     public bool IsWatchdogBroken { get; init; }
+
+    /// <summary>The latest start or end of a pause that it keeps; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ClusterPause? Pause { get; init; }
 
     /// <summary>How it speaks.</summary>
     public AgentProtocol Protocol { get; init; }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Health;
 using Ham4Db.Core.Protection;
@@ -27,6 +28,10 @@ public sealed record ClusterRecord : StoredRecord
 
     /// <summary>What would happen if its primary died now; null while it has none that is well.</summary>
     public FailoverOutlook? Outlook { get; init; }
+
+    /// <summary>Its pause; null if it is not paused. It is only shown, because the agents decide.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PauseNotice? Pause { get; init; }
 
     /// <summary>What the analysis says of its instances.</summary>
     public IReadOnlyList<Finding> Findings { get; init; } = [];

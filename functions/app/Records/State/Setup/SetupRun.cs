@@ -24,6 +24,12 @@ public sealed record SetupRun : StoredRecord
     /// <summary>The hosts that are added restore a backup instead of copying a server.</summary>
     public bool FromBackup { get; init; }
 
+    /// <summary>The set of accounts that is not in use may be enabled, with passwords that the managers do not know.</summary>
+    public bool DropsOtherAccounts { get; init; }
+
+    /// <summary>Set if it is the second part of <c>ham4db resume --from</c>.</summary>
+    public Resumption? Resumption { get; init; }
+
     /// <summary>Its state.</summary>
     public SetupState State { get; init; }
 
@@ -51,6 +57,13 @@ public sealed record SetupRun : StoredRecord
     /// <summary>The manager that started that orchestration.</summary>
     public string Manager { get; init; } = "";
 }
+
+/// <summary>What the copies after a pause have to know of it.</summary>
+/// <param name="Source">The host whose data counts.</param>
+/// <param name="HoldsApplications">The routers stay closed until commits wait for a replica.</param>
+/// <param name="Acknowledgers">How many replicas acknowledged a commit before.</param>
+/// <param name="PausedAt">When the pause began (UTC).</param>
+public sealed record Resumption(string Source, bool HoldsApplications, int Acknowledgers, DateTimeOffset PausedAt);
 
 /// <summary>One step.</summary>
 /// <param name="Kind">What it does.</param>

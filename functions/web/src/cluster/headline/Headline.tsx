@@ -13,6 +13,7 @@ import { HeadlineLinks } from './HeadlineLinks';
 import { HoldCountdown } from './HoldCountdown';
 import { primaryActionOf } from './primaryAction';
 import { Remedy } from './Remedy';
+import { ResumeButton } from './ResumeButton';
 import { nextText, situationOf } from './situation';
 
 /** The service's verdict and its first reason, what happens next, and the page's primary action. */
@@ -38,6 +39,7 @@ export function Headline({ detail, running }: { detail: ClusterDetail; running: 
       </div>
       <div className="headline-act">
         {action !== 'remedy' && <Button component={Link} variant="filled" color={action.color} href={action.href}>{t(action.label)}</Button>}
+        {cluster.pause && <ResumeButton clusterId={cluster.clusterId} />}
         {hold && <Remedy key={hold.cause} cluster={cluster} hold={hold} instance={answer?.instance ?? cluster.primary} isPrimaryAction={action === 'remedy'} />}
       </div>
       <HeadlineLinks detail={detail} runbookCause={isRunbookPrimary ? undefined : cause} />

@@ -10,6 +10,7 @@ const answer: AnswerView = { instance: key('db1'), code: 'deadPrimary', kind: 'd
 const down = verdict('down', 'no-writable-primary');
 const dead = { ...down, findings: [finding({ code: 'deadPrimary', action: 'recoverPrimary', isPrimary: true })], answers: [answer] };
 const silent = { ...down, findings: [finding({ code: 'unreachablePrimary', action: 'detect', isPrimary: true })] };
+const pause = { by: 'dba', reason: '', at: 'noon', until: 'one', isOverdue: false, holdsApplications: false };
 const restart: Running = { kind: 'rolling-restart', id: 'u', title: '', lines: [], percent: null, href: '/restart' };
 
 describe('the primary action', () => {
@@ -24,6 +25,7 @@ describe('the primary action', () => {
     ['for a finding without a recovery', silent, [], '/runbook#unreachableprimary'],
     ['for an outage without a finding', verdict('down', 'router-problem'), [], '/clusters/c1?action=details'],
     ['with a replica down', verdict('degraded', 'replica-unreachable'), [], '/clusters/c1?action=details'],
+    ['for a primary that is stopped during a pause', { ...dead, pause }, [], 'remedy'],
     ['without probes', { isStale: true }, [], '/status'],
   ])('%s', (_, change, running, expected) => {
     const shown = detail(change);

@@ -6,11 +6,12 @@ import { planOf, runbookOf } from '../../problems/causes';
 import type { Running } from '../running';
 import type { Situation } from './situation';
 
-/** A link, or the button that ends the hold. */
+/** A link, or the button that ends the hold or the pause. */
 export type PrimaryAction = { label: MessageName; href: string; color?: 'red' } | 'remedy';
 
 /** The one action that the page recommends. */
 export function primaryActionOf(cluster: ClusterSummary, { cause, answer, needsOperator, hold }: Situation, running: Running[]): PrimaryAction {
+  if (cluster.pause && !cluster.isStale) return 'remedy';
   const [first] = running;
   const watch = first && ({ label: 'cluster.watch', href: first.href } as const);
   if (watch && cluster.isRecovering) return watch;

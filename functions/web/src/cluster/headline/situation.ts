@@ -21,6 +21,8 @@ export interface Situation {
 }
 
 export function situationOf({ cluster, state }: ClusterDetail): Situation {
+  // The findings describe the operator's own work.
+  if (cluster.pause) return { cause: undefined, answer: undefined, needsOperator: false, hold: null };
   const leading = leadingCause(cluster);
   const cause = leading ?? causesOf(cluster.findings)[0];
   const answer = cause && cluster.answers.find(({ code, instance }) => code === cause.finding.code && sameKey(instance, cause.finding.instance));
@@ -36,6 +38,7 @@ export function nextText({ cluster, state }: ClusterDetail, { cause, answer, nee
   const { t, say } = i18n;
   if (state.activeRecovery) return t('answer.runs');
   if (cluster.isStale) return t('headline.stale');
+  if (cluster.pause) return t('pause.next');
   if (answer) {
     // "Starting" would be all that is said of a recovery that fails again and again.
     const last = state.lastRecovery;

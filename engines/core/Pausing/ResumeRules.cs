@@ -1,0 +1,112 @@
+using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Model;
+
+namespace Ham4Db.Core.Pausing;
+
+/// <summary>What the primary had when its cluster was paused.</summary>
+/// <param name="Identifier">The system identifier of PostgreSQL and openGauss; empty if there is none.</param>
+/// <param name="Position">Its transactions; empty if they are unknown.</param>
+public sealed record PausedData(string Identifier, string Position)
+{
+    // The agents keep only a short text.
+    private const int LongestPosition = 4000;
+
+    /// <summary>What a primary was last seen to have.</summary>
+    public static PausedData Of(InstanceSnapshot? primary) =>
+        new(
+            IdentifierOf(primary),
+            primary?.ExecutedGtidSet is { Length: <= LongestPosition } position ? position : ""
+        );
+
+    // Every MySQL server has its own, so a switchover by hand would look like other data.
+    internal static string IdentifierOf(InstanceSnapshot? server) =>
+        server is { Key.Engine: not DatabaseEngine.MySql } ? server.ServerId : "";
+}
+
+/// <summary>Compares the servers of a paused cluster before Ham4Db takes it back. Pure.</summary>
+public static class ResumeRules
+{
+    /// <summary>Why Ham4Db cannot simply continue, because it would take the operator's work for a failure.</summary>
+    /// <param name="earlier">Probes of all members.</param>
+    /// <param name="later">Later probes, in which the primary has whatever its replicas had received.</param>
+    /// <param name="paused">The primary's data at the start of the pause.</param>
+    public static IEnumerable<string> FindDivergence(ClusterTopology earlier, ClusterTopology later, PausedData paused)
+    {
+        var roots = later
+            .Members.Values.Where(member =>
+                member is { IsLastCheckValid: true, IsDemoted: false, HasDeparted: false } && later.IsPrimary(member.Key)
+            )
+            .Select(member => member.Snapshot)
+            .ToList();
+        return roots switch
+        {
+            [var primary] => FindLost(primary, paused).Concat(FindAhead(earlier, primary)),
+            [] when later.Primary is { IsLastCheckValid: false } silent =>
+            [
+                $"{silent.Key} cannot be compared with its replicas: {silent.LastCheckError}",
+            ],
+            [] => ["No server is a primary."],
+            _ => [$"These servers replicate from no other: {string.Join(", ", roots.Select(root => root.Key))}."],
+        };
+    }
+
+    /// <summary>What a member loses if it gets a copy of the source.</summary>
+    /// <param name="member">The member, as it was last seen.</param>
+    /// <param name="source">The source; null if the manager cannot probe it.</param>
+    public static string DescribeLoss(ClusterMember member, InstanceSnapshot? source)
+    {
+        var server = member.Snapshot;
+        if (source is null || !TryCompare(server, source, out var own, out var kept))
+        {
+            return $"{member.Key} cannot be compared with the new primary, and loses whatever that server lacks.";
+        }
+
+        var seen = member.IsLastCheckValid ? "" : $" when it was last seen at {server.SeenAt:u}";
+        return kept.Contains(own)
+            ? $"{member.Key} had nothing that {source.Key} lacks{seen}."
+            : $"{member.Key} loses {own.Amount(own.CountBeyond(kept))} that {source.Key} lacked{seen}: {own.Subtract(kept)}.";
+    }
+
+    private static IEnumerable<string> FindLost(InstanceSnapshot primary, PausedData paused)
+    {
+        if (paused.Identifier.Length > 0 && paused.Identifier != PausedData.IdentifierOf(primary))
+        {
+            yield return $"{primary.Key} has the data of another cluster or of a new major version.";
+        }
+        else if (
+            GtidSet.TryParse(primary.GtidKind, paused.Position, out var before)
+            && GtidSet.TryParse(primary.GtidKind, primary.ExecutedGtidSet, out var now)
+            && !now.Contains(before)
+        )
+        {
+            yield return $"{primary.Key} lacks {before.Amount(before.CountBeyond(now))} that the primary had when the cluster was paused.";
+        }
+    }
+
+    // A demoted server has a way back of its own.
+    private static IEnumerable<string> FindAhead(ClusterTopology topology, InstanceSnapshot primary) =>
+        topology
+            .Members.Values.Where(member =>
+                member is { IsLastCheckValid: true, IsDemoted: false, HasDeparted: false } && member.Key != primary.Key
+            )
+            .Select(member => DescribeLead(member.Snapshot, primary))
+            .OfType<string>();
+
+    private static string? DescribeLead(InstanceSnapshot server, InstanceSnapshot primary) =>
+        PausedData.IdentifierOf(server) != PausedData.IdentifierOf(primary)
+            ? $"{server.Key} and {primary.Key} have the data of different clusters."
+        : TryCompare(server, primary, out var own, out var theirs) && !theirs.Contains(own)
+            ? $"{server.Key} has {own.Amount(own.CountBeyond(theirs))} that {primary.Key} lacks."
+        : null;
+
+    private static bool TryCompare(InstanceSnapshot one, InstanceSnapshot other, out GtidSet own, out GtidSet theirs)
+    {
+        var isParsed =
+            GtidSet.TryParse(one.GtidKind, one.ExecutedGtidSet, out var first)
+            & GtidSet.TryParse(other.GtidKind, other.ExecutedGtidSet, out var second);
+        (own, theirs) = (first!, second!);
+        return isParsed
+            && one.GtidKind == other.GtidKind
+            && PausedData.IdentifierOf(one) == PausedData.IdentifierOf(other);
+    }
+}

@@ -1,0 +1,47 @@
+using System.Text.Json;
+using Ham4Db.Cli.Client;
+using Ham4Db.Functions.Api;
+
+namespace Ham4Db.Cli.Commands.Setup;
+
+/// <summary><c>resume --from</c>: shows what the other hosts lose, and then copies one host's data to them.</summary>
+internal sealed class ResumeFrom(CommandRun run, string cluster, string source, IReadOnlyList<string> without)
+{
+    /// <exception cref="CliException">It was refused, or has failed.</exception>
+    public async Task RunAsync(bool isConfirmed, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var name = await SetupCommands.FindNameAsync(run, cluster, cancellationToken);
+        var path = $"{SetupChange.PathOf(name)}/resume";
+        var body = JsonSerializer.Serialize(new { from = source, without, confirm = isConfirmed });
+        var planned = await run.PostAsync($"{path}?dryRun=true", body, "Comparing the servers", cancellationToken);
+        var plan = planned.Read<ResumePlanView>();
+        run.Print(plan.Losses);
+        if (isDryRun || plan.Refusals.Count > 0 || (plan.NeedsConfirmation && !isConfirmed))
+        {
+            await ShowPlanAsync(planned, plan, isDryRun);
+            return;
+        }
+
+        var started = await run.PostAsync(path, body, $"Making {source} the primary", cancellationToken);
+        await SetupChange.ReportAsync(run, name, started, follows: true, cancellationToken);
+        var hosts = await HostCommands.TryListAsync(run, cancellationToken);
+        var state = hosts.Count(host => host.Cluster == name && host.Kind == "database") > 2 ? "protected" : "ready";
+        run.Print($"{name} is resumed from {source}, and is {state}.");
+    }
+
+    private async Task ShowPlanAsync(ApiAnswer answer, ResumePlanView plan, bool isDryRun)
+    {
+        run.Print(plan.Steps.Select((step, index) => $"{index + 1}. {step}"));
+        run.Print(plan.Notes);
+        await run.ShowAsync(answer, _ => { });
+        if (plan.Refusals.Count > 0)
+        {
+            throw new CliException(ExitCodes.Refused, string.Join('\n', plan.Refusals));
+        }
+
+        if (!isDryRun)
+        {
+            throw new CliException(ExitCodes.Refused, "Nothing was changed. Add --confirm to accept that.");
+        }
+    }
+}

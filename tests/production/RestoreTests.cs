@@ -1,0 +1,129 @@
+using System.Globalization;
+
+namespace Ham4Db.Production.Tests;
+
+/// <summary>The manual's recipes for a pause and a restore, under writes.</summary>
+public sealed class RestoreTests(Supplies supplies)
+{
+    private const string CountNotes = "SELECT count(*) FROM notes";
+
+    // MariaDB's target has whole seconds, and an insert begins before it commits.
+    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_point_in_time_recovery_keeps_the_passwords_and_the_history_of_the_managers(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { WaitsForever = true };
+        await lab.AddAsync(["m1", "m2", "lb1", .. shop.Servers]);
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+        await shop.SurviveAsync("backup", () => FollowAsync(shop, "db1", "", $"backups {engine}", $"backup {engine}"));
+        await shop.SurviveAsync("failover", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+        var primary = await shop.FindPrimaryAsync();
+        var target = await DeleteByMistakeAsync(lab, primary);
+        await shop.SurviveAsync("rotation", () => shop.RunAsync("m1", "ham4db rotate-passwords shop"));
+
+        var time = target.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
+        await FollowAsync(shop, primary, time, $"restore {engine}");
+        await lab.UntilAsync("m1", $"ham4db resume shop --from {primary} --dry-run");
+        Assert.Contains("stays paused", await lab.RefusedAsync("m1", "ham4db resume shop"), StringComparison.Ordinal);
+        Assert.Contains(
+            "Add --confirm",
+            await lab.RefusedAsync("m1", $"ham4db resume shop --from {primary}"),
+            StringComparison.Ordinal
+        );
+        shop.DiscardSince(target - Margin);
+        await shop.SurviveAsync("resume", () => FollowAsync(shop, primary, time, "resume"));
+
+        await AssertNotesAsync(lab, shop, "3");
+        await lab.RunAsync("m2", "ham4db recoveries | grep succeeded; ham4db audit | grep -i rotate");
+        await shop.SurviveAsync("next failover", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql"), LongData("mysql")]
+    public async Task A_pause_outlasts_restarts_and_an_interrupted_resume_from_a_replica_can_be_repeated(string engine)
+    {
+        await (engine == "mysql" ? supplies.AddMySqlAsync() : Task.CompletedTask);
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { WaitsForever = true };
+        await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+
+        await shop.SurviveAsync("pause", () => RestartEverythingInPauseAsync(lab, shop));
+        Assert.Equal("db1", await shop.FindPrimaryAsync());
+
+        await lab.QueryAsync("db1", "CREATE TABLE notes (id INT PRIMARY KEY); INSERT INTO notes VALUES (1), (2), (3)");
+        await AssertNotesAsync(lab, shop, "3");
+        await shop.RunAsync("m1", "ham4db pause shop --hold-applications");
+        await lab.RunAsync("db2", lab.IsPostgreSql ? DetachStandby : "mariadb -e 'STOP REPLICA'");
+        await lab.QueryAsync("db1", "DELETE FROM notes");
+        Assert.Contains(
+            $"db1:{lab.Port} loses",
+            await lab.RunAsync("m1", "ham4db resume shop --from db2 --dry-run"),
+            StringComparison.Ordinal
+        );
+        await shop.SurviveAsync("resume from a replica", async () =>
+        {
+            await lab.RunAsync("m1", "timeout 4 ham4db resume shop --from db2 --confirm || true");
+            await lab.RunAsync("m1", "systemctl kill -s KILL ham4db; systemctl restart ham4db");
+            await lab.UntilAsync("m1", "ham4db resume shop --from db2 --confirm");
+        });
+        Assert.Equal("db2", await shop.FindPrimaryAsync());
+        await AssertNotesAsync(lab, shop, "3");
+    }
+
+    private static string DetachStandby =>
+        """cd /; runuser -u postgres -- psql -q -c "ALTER SYSTEM SET primary_conninfo = ''" -c 'SELECT pg_reload_conf(), pg_sleep(1)'""";
+
+    /// <summary>Runs blocks of the manual, in which db1 stands for the primary.</summary>
+    private static async Task FollowAsync(Shop shop, string primary, string time, params string[] labels)
+    {
+        foreach (var (prompt, line) in Manual.CommandsOf("restore.md", labels))
+        {
+            var command = line.Replace("TIME", time, StringComparison.Ordinal)
+                .Replace("db1", primary, StringComparison.Ordinal);
+            foreach (var host in prompt == "db*" ? shop.Servers : [prompt == "db1" ? primary : prompt])
+            {
+                await shop.RunAsync(host, command);
+            }
+        }
+    }
+
+    /// <returns>The last good moment.</returns>
+    private static async Task<DateTimeOffset> DeleteByMistakeAsync(Lab lab, string primary)
+    {
+        await lab.QueryAsync(primary, "CREATE TABLE notes (id INT PRIMARY KEY); INSERT INTO notes VALUES (1), (2), (3)");
+        await Task.Delay(Margin, TestContext.Current.CancellationToken);
+        var target = DateTimeOffset.UtcNow;
+        await Task.Delay(Margin, TestContext.Current.CancellationToken);
+        await lab.QueryAsync(primary, "DELETE FROM notes");
+        return target;
+    }
+
+    private static async Task RestartEverythingInPauseAsync(Lab lab, Shop shop)
+    {
+        var unit = lab.IsPostgreSql ? "postgresql@17-main" : lab.Engine;
+        await shop.RunAsync("m1", "ham4db pause shop --reason 'new disks'");
+        Assert.Contains("paused", await lab.RefusedAsync("m1", "ham4db switchover shop"), StringComparison.Ordinal);
+        await lab.RunAsync("db1", $"systemctl stop {unit}");
+        await Task.WhenAll(shop.Servers.Select(host => lab.RunAsync(host, "systemctl restart ham4db-agent")));
+        await lab.RunAsync("m1", "systemctl restart ham4db");
+
+        // A failover would have ended long before.
+        await Task.Delay(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        await lab.RunAsync("m1", "{ ham4db status shop || true; } | tr -s '\\n ' ' ' | grep 'paused the cluster.*new disks'");
+        await lab.RunAsync("db1", $"! systemctl is-active {unit} || exit 1; systemctl start {unit}");
+        await lab.UntilAsync("m1", "ham4db resume shop");
+    }
+
+    private static async Task AssertNotesAsync(Lab lab, Shop shop, string count)
+    {
+        var client = lab.IsPostgreSql ? "cd /; runuser -u postgres -- psql -At shop -c" : "mariadb -NB shop -e";
+        foreach (var server in shop.Servers)
+        {
+            await lab.UntilAsync(server, $"{client} '{CountNotes}' | grep -x {count}");
+        }
+    }
+}
