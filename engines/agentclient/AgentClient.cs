@@ -173,6 +173,15 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
+    /// <summary>Reads the agent's latest log entries.</summary>
+    public Task<OwnLog> ReadOwnLogAsync(AgentAddress agent, TimeSpan timeout, CancellationToken cancellationToken) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.ReadOwnLogAsync(new(), cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
+
     /// <summary>Asks a replica's agent for how long the primary's agent has not tried to renew its write lease.</summary>
     public Task<LeaseSilence> ReadLeaseSilenceAsync(
         AgentAddress agent,

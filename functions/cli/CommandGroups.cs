@@ -67,6 +67,7 @@ internal static class CommandGroups
                 "osc-replicas",
                 "operations",
                 "snapshot",
+                "report",
             ]
         ),
         (

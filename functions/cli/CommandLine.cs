@@ -156,6 +156,7 @@ internal static class CommandLine
             RouterCommand.Create(environment),
             SetCommand.Create(environment),
             RepairCommand.Create(environment),
+            ReportCommand.Create(environment),
             .. PauseCommands.Create(environment),
             .. SetupCommands.Create(environment),
             .. HostCommands.Create(environment),

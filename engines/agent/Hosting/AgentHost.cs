@@ -13,6 +13,7 @@ using Ham4Db.Agent.PostgreSql;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Agent.Rebuilding;
 using Ham4Db.Agent.Restarting;
+using Ham4Db.Engines.Shared.Logging;
 using Ham4Db.Engines.Shared.Tls;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -30,8 +31,10 @@ internal static class AgentHost
         // It would watch the working folder, and every folder below it, for a file of settings.
         var builder = WebApplication.CreateSlimBuilder(["--hostBuilder:reloadConfigOnChange=false"]);
         builder.Configuration.Sources.Clear();
+        var log = new RecentLog(TimeProvider.System);
         builder
             .Logging.ClearProviders()
+            .AddProvider(log)
             .AddSimpleConsole(console => console.SingleLine = true)
             .SetMinimumLevel(LogLevel.Information)
             .AddFilter("Microsoft", LogLevel.Warning)
@@ -41,6 +44,7 @@ internal static class AgentHost
         builder
             .Services.AddAgentLogic(options)
             .AddSingleton(ports)
+            .AddSingleton(log)
             .AddSingleton(TimeProvider.System)
             .AddSingleton(Random.Shared)
             .AddSingleton(new StateStore(options.StateFolder))
@@ -175,6 +179,7 @@ internal static class AgentHost
     private static void AddJoinedHost(IServiceCollection services, Engine engine)
     {
         services
+            .AddSingleton<AccountTrial>()
             .AddSingleton<HostSync>()
             .AddSingleton<PortTest>()
             .AddSingleton<HostSetup>()

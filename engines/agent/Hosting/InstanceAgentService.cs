@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Ham4Db.Agent.Access;
 using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Drills;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Instances;
@@ -9,6 +10,7 @@ using Ham4Db.Agent.MySql;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Agent.Rebuilding;
 using Ham4Db.Agent.Registration;
+using Ham4Db.Engines.Shared.Logging;
 
 namespace Ham4Db.Agent.Hosting;
 
@@ -28,8 +30,10 @@ internal sealed class InstanceAgentService(
     WriteLease writeLease,
     Heartbeat heartbeat,
     KeptData kept,
+    AgentOptions options,
     BackupDonor? donor = null,
-    HostSetup? setup = null
+    HostSetup? setup = null,
+    RecentLog? log = null
 ) : InstanceAgent.InstanceAgentBase
 {
     public override Task<Instance> Describe(DescribeRequest request, ServerCallContext context)
@@ -53,6 +57,12 @@ internal sealed class InstanceAgentService(
         var kept = term.Keep(request);
         kept.Pause = pause.Read();
         return Task.FromResult(kept);
+    }
+
+    public override Task<OwnLog> ReadOwnLog(OwnLogRequest request, ServerCallContext context)
+    {
+        string[] secrets = [options.Access.Token, options.Server.Token, options.Database.MySql.Password];
+        return Task.FromResult(new OwnLog { Text = log?.Read(secrets) ?? "" });
     }
 
     public override async Task<KeptPause> KeepPause(KeptPause request, ServerCallContext context)

@@ -47,20 +47,16 @@ internal sealed record HostIdentity(string Name, string KeyPem, string Token)
         };
     }
 
-    /// <returns>Whether the identity is new.</returns>
+    /// <returns>Whether the identity, the CA or the managers are new.</returns>
     public async Task<bool> SaveAsync(string authority, JsonNode answer, string[] account)
     {
         await SystemSetup.CreatePrivateFolderAsync(AuthorityPin.HostFolder, account);
-        Files.Update(Files.Authority, authority);
+        var isChanged = Files.Update(Files.Authority, authority);
         Files.Update(Files.Certificate, $"{answer["certificate"]}");
-        var isNew = Files.Update(Files.Key, KeyPem);
-        if (isNew || Files.TryRead(Files.Settings) is null)
-        {
-            Files.Update(Files.Settings, Files.SettingsFor(answer, Engine.Unspecified));
-        }
-
+        isChanged |= Files.Update(Files.Key, KeyPem);
+        isChanged |= Files.SaveManagers(JoinClient.TextsOf(answer["managers"]));
         Files.Update(Files.ReloadMark, "");
-        return isNew;
+        return isChanged;
     }
 
     public override string ToString() => Name;

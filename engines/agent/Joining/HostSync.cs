@@ -4,30 +4,41 @@ using System.Text.Json.Nodes;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
 
 namespace Ham4Db.Agent.Joining;
 
 /// <summary>Fetches a joined host's managers, passwords and certificate, and stores them.</summary>
-internal sealed class HostSync(AgentOptions options) : IDisposable
+/// <param name="options">The agent's settings.</param>
+/// <param name="trial">Tests new passwords; null to leave the passwords as they are.</param>
+internal sealed class HostSync(AgentOptions options, AccountTrial? trial = null) : IDisposable
 {
+    private const string Untested =
+        "Neither this server nor the primary accepts the passwords that the managers have sent, so the agent keeps its own.";
+
     private readonly HostFiles _files = new(options.HostFolder);
     private readonly Dictionary<Uri, JoinClient> _clients = [];
     private readonly SemaphoreSlim _turn = new(1);
     private Uri? _preferred;
+    private bool _hasNewAuthority;
 
-    /// <summary>Whether the stored accounts are those that this process was started with.</summary>
+    /// <summary>Whether the stored accounts and the CA are those that this process was started with.</summary>
     public bool IsCurrent =>
-        JsonNode.DeepEquals(AccountsIn(File.ReadAllText(_files.Settings)), AccountsIn(options.HostSettings));
+        !_hasNewAuthority && JsonNode.DeepEquals(AccountsIn(File.ReadAllText(_files.Settings)), AccountsIn(options.HostSettings));
 
     /// <param name="renews">Requests a new certificate even if none is due.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="JoinException">No manager has answered with the settings.</exception>
+    /// <exception cref="JoinException">No manager has answered with the settings, or their passwords do not work.</exception>
     public async Task RunAsync(bool renews, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            Store(await AskAsync(new() { ["certificateExpiresAt"] = renews ? null : ReadExpiry() }, cancellationToken));
+            var report = new JsonObject { ["certificateExpiresAt"] = renews ? null : ReadExpiry() };
+            var answer = await AskAsync(report, cancellationToken);
+            StoreCertificates(answer);
+            StoreManagers(answer);
+            await StoreAccountsAsync(answer, cancellationToken);
         }
         finally
         {
@@ -82,18 +93,12 @@ internal sealed class HostSync(AgentOptions options) : IDisposable
         throw failure;
     }
 
-    // The passwords come first, because the settings name their accounts.
-    private void Store(JsonNode answer)
+    private void StoreCertificates(JsonNode answer)
     {
-        if (options.Database.Engine == Engine.Postgresql)
+        if (answer["authority"]?.ToString() is { } authority && AuthorityPin.Renews(authority, File.ReadAllText(_files.Authority)))
         {
-            _files.Update(_files.PassFile, HostFiles.PassFileFor(answer));
-        }
-
-        if (JoinClient.TextsOf(answer["managers"]) is [_, ..] managers)
-        {
-            options.Server.Addresses = managers.ConvertAll(manager => new Uri(manager));
-            _files.Update(_files.Settings, _files.SettingsFor(answer, options.Database.Engine));
+            _hasNewAuthority |= _files.Update(_files.Authority, authority);
+            _files.Update(_files.ReloadMark, "");
         }
 
         if (answer["certificate"] is { } certificate)
@@ -101,5 +106,35 @@ internal sealed class HostSync(AgentOptions options) : IDisposable
             _files.Update(_files.Certificate, $"{certificate}");
             _files.Update(_files.ReloadMark, "");
         }
+    }
+
+    private void StoreManagers(JsonNode answer)
+    {
+        if (JoinClient.TextsOf(answer["managers"]) is [_, ..] managers)
+        {
+            options.Server.Addresses = managers.ConvertAll(manager => new Uri(manager));
+            _files.SaveManagers(managers);
+        }
+    }
+
+    // Managers that know no accounts may be new ones that have yet to adopt the cluster.
+    private async Task StoreAccountsAsync(JsonNode answer, CancellationToken cancellationToken)
+    {
+        if (trial is null || HostFiles.AgentLoginIn(answer) is not { } offered)
+        {
+            return;
+        }
+
+        if (_files.ReadAgentLogin() is { } present && !present.Equals(offered) && !await trial.WorksAsync(offered, cancellationToken))
+        {
+            // This server may be the one that is outdated or down, so the primary decides.
+            answer = await AskAsync(new() { ["certificateExpiresAt"] = ReadExpiry(), ["wantsProof"] = true }, cancellationToken);
+            if ((bool?)answer["areLoginsProven"] != true)
+            {
+                throw new JoinException(Untested);
+            }
+        }
+
+        _files.SaveAccounts(answer, options.Database.Engine);
     }
 }

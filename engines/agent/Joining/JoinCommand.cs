@@ -47,7 +47,7 @@ internal static class JoinCommand
             var isRepeated =
                 earlier?["HostFolder"] is not null
                 && $"{earlier["AdvertisedAddress"]}" == name
-                && files.TryRead(files.Authority) == client.Authority;
+                && AuthorityPin.IsSame(client.Authority, files.TryRead(files.Authority) ?? "");
             if (earlier is not null && !isRepeated && !given.ContainsKey("--replace"))
             {
                 throw new JoinException(

@@ -148,6 +148,7 @@ public static class ApiRegistration
             .AddEndpoints<HostEndpoints>()
             .AddEndpoints<SetupEndpoints>()
             .AddEndpoints<PauseEndpoints>()
+            .AddEndpoints<LogEndpoints>()
             .AddEndpoints<ServerSettingsEndpoints>()
             .AddEndpoints<SeedEndpoints>()
             .AddEndpoints<MeasurementEndpoints>()

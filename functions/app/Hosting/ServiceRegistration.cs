@@ -136,6 +136,7 @@ public static class ServiceRegistration
         services.TryAddSingleton(new ThisManager(isOneOfSeveral: false));
         services.AddSingleton<ManagerHeartbeats>();
         services.AddSingleton<OwnCertificates>();
+        services.AddSingleton<SharedKeys>();
         services.AddSingleton<PrimarySuspicions>();
         services.AddSingleton<Leadership>();
         services.TryAddSingleton<PortCheck>();

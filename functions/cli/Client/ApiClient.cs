@@ -16,6 +16,8 @@ internal sealed class ApiClient : IDisposable
 
     private readonly HttpClient _http;
     private readonly ManagerAddresses _managers;
+    private readonly ApiCredentials _credentials;
+    private readonly string _authority;
 
     /// <param name="address">Where the API is, without <c>/api</c>.</param>
     /// <param name="credentials">Who asks.</param>
@@ -27,6 +29,7 @@ internal sealed class ApiClient : IDisposable
     /// <param name="authority">The certificates of the managers' CA; empty for the system's.</param>
     public ApiClient(IReadOnlyList<Uri> addresses, ApiCredentials credentials, string authority = "")
     {
+        (_credentials, _authority) = (credentials, authority);
         var handler = new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(5) };
         handler.SslOptions.CertificateChainPolicy = authority.Length > 0 ? JoinClient.TrustOnly(authority) : null;
         _managers = new ManagerAddresses(addresses, handler);
@@ -41,6 +44,12 @@ internal sealed class ApiClient : IDisposable
 
     /// <summary>Where the API is.</summary>
     public Uri Address => _managers.Current;
+
+    /// <summary>Whether it trusts only the managers' own CA.</summary>
+    public bool HasAuthority => _authority.Length > 0;
+
+    /// <summary>A client with the same credentials for one particular manager.</summary>
+    public ApiClient At(Uri manager) => new([manager], _credentials, _authority);
 
     /// <summary>Understands an address with or without <c>/api</c> at its end.</summary>
     /// <returns>Null for something that is not an address.</returns>

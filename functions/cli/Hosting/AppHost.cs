@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Ham4Db.Engines.Shared.Logging;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Hosting;
@@ -72,6 +73,8 @@ internal sealed class AppHost : IAsyncDisposable
         builder.Urls.Add(options.UseSSL ? endpoint.SecureUrl : endpoint.Url);
         builder.Https = Tls(options);
         log(builder.Logging);
+        var recent = new RecentLog(TimeProvider.System);
+        builder.Logging.AddProvider(recent).Services.AddSingleton(recent);
         var host = builder.Build();
         try
         {

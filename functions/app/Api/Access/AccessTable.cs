@@ -34,6 +34,7 @@ internal static class AccessTable
         new("/api/v2/setups", true, AccessRole.Admin),
         // A command or an access rule among them may contain a password.
         new("/api/v2/setups/{name}/settings", false, AccessRole.Admin),
+        new("/api/v2/logs", false, AccessRole.Admin),
         new("/api/v2/clusters/{id}/forget", true, AccessRole.Admin),
         // What agents report. Their credentials are on every database host, and must be good for nothing else.
         new("/api/agent/health", null, AccessRole.Agent),

@@ -1,5 +1,8 @@
 using Ham4Db.Core.Health;
+using Ham4Db.Engines.Shared.Tls;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Monitoring;
 
 namespace Ham4Db.Functions.Changes;
 
@@ -9,7 +12,9 @@ public sealed class OwnParts(
     MisdirectedAgents misdirected,
     ManagerHeartbeats managers,
     OwnCertificates certificates,
+    AccountUpkeep accounts,
     FleetStore store,
+    Ham4DbOptions options,
     TimeProvider time
 )
 {
@@ -25,16 +30,18 @@ public sealed class OwnParts(
                 topology.Members.Values.OrderBy(member => member.Key).SelectMany(member => CheckAgent(topology, member))
             );
 
-    private static CheckLine Expiring(string certificate, DateTimeOffset expiry, InstanceKey? key) =>
-        new(
-            CheckTopic.Certificates,
-            CheckStatus.Warn,
-            $"{certificate} is valid only until {expiry:u}. On a joined host, run 'ham4db-agent renew'. Otherwise replace its files; no restart is needed.",
-            Instance: key
-        );
-
     private static CheckLine AgentProblem(string description, InstanceKey key) =>
         new(CheckTopic.Agents, CheckStatus.Warn, description, ShowAgents, key);
+
+    // No certificate outlasts its CA, so renewing one would not help then.
+    private CheckLine Expiring(string certificate, DateTimeOffset expiry, InstanceKey? key)
+    {
+        var advice =
+            options.AuthorityFolder.Length > 0 && AuthorityPin.ExpiryOf(File.ReadAllText(options.AuthorityFile())) <= expiry
+                ? "The CA expires then. Renew it with the same key, and run 'ham4db init --ca-cert FILE --ca-key FILE' on each manager."
+                : "On a joined host, run 'ham4db-agent renew'. Otherwise replace its files; no restart is needed.";
+        return new(CheckTopic.Certificates, CheckStatus.Warn, $"{certificate} is valid only until {expiry:u}. {advice}", Instance: key);
+    }
 
     private IEnumerable<CheckLine> CheckManagers()
     {
@@ -111,6 +118,17 @@ public sealed class OwnParts(
             }
 
             yield break;
+        }
+
+        if (accounts.IsLockedOutOf(member) && options.Stored.ClusterOf(key.Host) is { } cluster)
+        {
+            yield return new(
+                CheckTopic.Agents,
+                CheckStatus.Warn,
+                $"{key} refuses the managers' passwords, as after their restore from an older backup.",
+                $"ham4db protect {cluster.Name}",
+                key
+            );
         }
 
         if (agent.Report.CertificateExpiresAt is { } expiry)

@@ -47,6 +47,8 @@ internal sealed class Authority
         {
             throw new CryptographicException("The certificate is not that of a CA.");
         }
+
+        Expiry = AuthorityPin.ExpiryOf(pem);
     }
 
     public string Pem { get; }
@@ -57,7 +59,7 @@ internal sealed class Authority
 
     public SharedSecret Secrets { get; }
 
-    private DateTimeOffset Expiry => new(_issuer.NotAfter.ToUniversalTime());
+    public DateTimeOffset Expiry { get; }
 
     public static Authority Create(DateTimeOffset now)
     {

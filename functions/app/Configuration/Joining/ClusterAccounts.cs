@@ -36,6 +36,10 @@ internal sealed record ClusterAccounts(string Set, string ManagerPassword, strin
             SharedSecret.NewPassword()
         );
 
+    /// <summary>New accounts of the set that an agent does not use; null if its account is none of Ham4Db's.</summary>
+    public static ClusterAccounts? Beside(string agentAccount) =>
+        PrivilegedNames.Contains(agentAccount) ? After(new(agentAccount[^1..], "", "", "")) : null;
+
     public static ClusterAccounts? Decrypt(string? encrypted, SharedSecret secret) =>
         encrypted is not null && secret.Decrypt(encrypted).Split(' ') is [var set, var manager, var agent, var replica]
             ? new(set, manager, agent, replica)

@@ -13,6 +13,9 @@ internal sealed record JoinToken(bool IsForManager, DateTimeOffset IssuedAt, Dat
 {
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(2);
 
+    /// <summary>The only host that it admits, in place of the one that has joined with that name; empty for any new host.</summary>
+    public string Replaces { get; init; } = "";
+
     /// <summary>Null unless these managers have made the text.</summary>
     public static JoinToken? Read(string? text, Authority authority)
     {
@@ -23,16 +26,20 @@ internal sealed record JoinToken(bool IsForManager, DateTimeOffset IssuedAt, Dat
 
         var expected = Encoding.UTF8.GetBytes(authority.Secrets.Sign($"{role}.{issued}.{expires}"));
         return CryptographicOperations.FixedTimeEquals(expected, Encoding.UTF8.GetBytes(signature))
-            ? new(role == "manager", TimeOf(issued), TimeOf(expires))
+            ? new(role == "manager", TimeOf(issued), TimeOf(expires)) { Replaces = ReplacedIn(role) }
             : null;
     }
 
     public string Write(Authority authority)
     {
-        var role = IsForManager ? "manager" : "host";
+        // A name may contain dots, which separate the token's parts.
+        var role = IsForManager ? "manager" : $"host{Convert.ToHexStringLower(Encoding.UTF8.GetBytes(Replaces))}";
         var signed = $"{role}.{IssuedAt.ToUnixTimeMilliseconds():x}.{ExpiresAt.ToUnixTimeMilliseconds():x}";
         return $"{signed}.{authority.Secrets.Sign(signed)}.{AuthorityPin.Of(authority.Pem)}";
     }
+
+    private static string ReplacedIn(string role) =>
+        role == "manager" ? "" : Encoding.UTF8.GetString(Convert.FromHexString(role["host".Length..]));
 
     private static DateTimeOffset TimeOf(string digits) =>
         DateTimeOffset.FromUnixTimeMilliseconds(

@@ -11,6 +11,7 @@ public sealed class ManagerHeartbeats(
     ThisManager self,
     PrimarySuspicions suspicions,
     OwnCertificates certificates,
+    SharedKeys keys,
     DataDiskCheck disk,
     TimeProvider time,
     ILogger<ManagerHeartbeats> logger
@@ -294,6 +295,7 @@ public sealed class ManagerHeartbeats(
                 ReadsUnloggedRows = true,
                 Running = Math.Max(1, Living.Count),
                 IsDiskFull = _isDiskFull,
+                Settings = keys.Digests,
                 ExpiringCertificates = certificates.FindExpiring(),
                 Version = typeof(ManagerHeartbeats).Assembly.GetName().Version?.ToString(3) ?? "",
                 OutOfReach = [.. _outOfReach.Keys.Order()],

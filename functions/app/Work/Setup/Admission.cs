@@ -5,15 +5,15 @@ using Ham4Db.Functions.Configuration;
 namespace Ham4Db.Functions.Work;
 
 /// <summary>Makes join tokens, and checks what every joining host must bring.</summary>
-internal sealed class Admission(Enrollment enrollment, TimeProvider time)
+internal sealed class Admission(Enrollment enrollment, Ham4DbOptions options, TimeProvider time)
 {
     // The limit of a certificate's common name.
     private const int LongestName = 64;
 
-    public (string Text, DateTimeOffset ExpiresAt) NewToken(bool isForManager)
+    public (string Text, DateTimeOffset ExpiresAt) NewToken(bool isForManager, string replaces = "")
     {
         var now = time.GetUtcNow();
-        var token = new JoinToken(isForManager, now, now + JoinToken.Lifetime);
+        var token = new JoinToken(isForManager, now, now + JoinToken.Lifetime) { Replaces = replaces };
         return (token.Write(enrollment.Authority), token.ExpiresAt);
     }
 
@@ -26,6 +26,7 @@ internal sealed class Admission(Enrollment enrollment, TimeProvider time)
         {
             null => "is not valid",
             _ when token.ExpiresAt < time.GetUtcNow() => $"expired at {token.ExpiresAt:u}",
+            _ when options.Stored.Hosts.Any(host => host.TokensRevokedAt >= token.IssuedAt) => "was revoked",
             { IsForManager: true } when !isForManager => "is for a manager",
             { IsForManager: false } when isForManager => "is for database hosts and routers",
             _ => null,

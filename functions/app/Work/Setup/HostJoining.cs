@@ -35,6 +35,11 @@ internal sealed class HostJoining(
             );
         }
 
+        if (token.Replaces.Length > 0 && token.Replaces != name)
+        {
+            throw OperationException.Refused($"The token admits only {token.Replaces}. Check this host's name, or use --address.");
+        }
+
         var settings = await enrollment.ReadSharedAsync(cancellationToken);
         var (certificate, expiry) = Issue(wanted with { Name = name });
         await store.Hosts.ChangeAsync(
@@ -42,7 +47,7 @@ internal sealed class HostJoining(
             known =>
             {
                 Admission.EnsureNotRemoved(known, token);
-                EnsureFree(known, wanted, settings.ClusterOf(name));
+                EnsureFree(known, wanted, settings.ClusterOf(name), token);
                 return wanted with { Name = name, JoinedAt = time.GetUtcNow(), CertificateExpiresAt = expiry };
             },
             cancellationToken
@@ -100,6 +105,19 @@ internal sealed class HostJoining(
         return certificate;
     }
 
+    /// <summary>Returns when no manager that has its store accepts an earlier join token.</summary>
+    public async Task RevokeTokensAsync(CancellationToken cancellationToken)
+    {
+        await enrollment.ReadSharedAsync(cancellationToken);
+        _ = await store.Hosts.ChangeAsync(
+            ManagerCertificate.UrlOf(options).IdnHost,
+            own => own is null ? null : own with { TokensRevokedAt = time.GetUtcNow() },
+            cancellationToken
+        ) ?? throw OperationException.Refused("The manager has not finished starting. Try again.");
+        await enrollment.ReadAsync(cancellationToken);
+        await Task.Delay(enrollment.ManagerUrls.Count > 1 ? Enrollment.Spread : TimeSpan.Zero, time, cancellationToken);
+    }
+
     /// <summary>From now on, managers refuse the host's token and do not discover its server.</summary>
     public async Task RevokeAsync(JoinedHost host, CancellationToken cancellationToken)
     {
@@ -126,7 +144,7 @@ internal sealed class HostJoining(
         await agents.ForgetAsync(AgentId.Of(host.Name, AgentPort), cancellationToken);
     }
 
-    private static void EnsureFree(JoinedHost? known, JoinedHost wanted, ManagedCluster? cluster)
+    private static void EnsureFree(JoinedHost? known, JoinedHost wanted, ManagedCluster? cluster, JoinToken token)
     {
         if (known is { IsManager: true })
         {
@@ -135,11 +153,23 @@ internal sealed class HostJoining(
             );
         }
 
-        var isSame = (known?.TokenHash, known?.Product, known?.Port) == (wanted.TokenHash, wanted.Product, wanted.Port);
-        if (cluster is not null && !isSame)
+        if (cluster is null || known is null)
+        {
+            return;
+        }
+
+        if ((known.Product, known.Port) != (wanted.Product, wanted.Port))
         {
             throw OperationException.Refused(
-                $"Another host has joined as {known?.Name}, and is in the cluster {cluster.Name}. To replace it, run 'ham4db hosts remove {known?.Name}' first."
+                $"{known.Name} is in the cluster {cluster.Name} with {known.Product} on port {known.Port}. To change that, run 'ham4db hosts remove {known.Name}' first."
+            );
+        }
+
+        // A token replaces a host once, so that it cannot take over the new one too.
+        if (known.TokenHash != wanted.TokenHash && (token.Replaces.Length == 0 || known.JoinedAt > token.IssuedAt))
+        {
+            throw OperationException.Refused(
+                $"Another host has joined as {known.Name}, and is in the cluster {cluster.Name}. If this is its reinstallation, join with a token from 'ham4db token --replace {known.Name}'. Otherwise run 'ham4db hosts remove {known.Name}' first."
             );
         }
     }

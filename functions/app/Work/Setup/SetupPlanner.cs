@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
@@ -13,6 +14,7 @@ internal sealed partial class SetupPlanner(
     Enrollment enrollment,
     ManagedMembers members,
     HostSurvey survey,
+    EngineRegistry engines,
     FleetStore store,
     Ham4DbOptions options
 )
@@ -338,17 +340,7 @@ internal sealed partial class SetupPlanner(
             plan.Add(SetupTaskKind.Configure, $"{action} {host}: {HostSurvey.Changes(answers[host])}.", host);
         }
 
-        if (plan.Existing?.Accounts is null)
-        {
-            plan.Add(
-                SetupTaskKind.AddAccounts,
-                $"Create Ham4Db's accounts on {primary}, with generated passwords.",
-                primary
-            );
-            plan.Add(SetupTaskKind.AwaitAccounts, "Wait until every server has them.");
-            plan.Add(SetupTaskKind.SwapAccounts, "Use those accounts.");
-        }
-
+        await PlanAccountsAsync(plan, primary, answers[primary], cancellationToken);
         plan.UpdateAgents(plan.Hosts);
         plan.Add(SetupTaskKind.Discover, $"Monitor the cluster as {plan.Name}.");
         plan.Add(
@@ -357,6 +349,11 @@ internal sealed partial class SetupPlanner(
                 ? "Let at least two standbys stream directly from the primary."
                 : "Let every replica be read-only and use GTIDs, and at least two replicate directly from the primary."
         );
+        if (plan.DropsOtherAccounts)
+        {
+            plan.Add(SetupTaskKind.DropAccounts, "Disable the accounts whose passwords the managers had lost.");
+        }
+
         if (answers.Values.Any(answer => answer.NeedsRestart))
         {
             plan.Add(
@@ -367,6 +364,33 @@ internal sealed partial class SetupPlanner(
                 "The primary changes. Applications must find it through a router or a driver that knows every server."
             );
         }
+    }
+
+    // After a restore or a loss of the store, the agents and replicas keep their accounts until the other set works.
+    private async Task PlanAccountsAsync(SetupPlan plan, string primary, SetupAnswer answer, CancellationToken cancellationToken)
+    {
+        plan.DropsOtherAccounts = plan.Existing?.Run is { DropsOtherAccounts: true, State: not SetupState.Succeeded };
+        if (plan.Existing?.Accounts is not null && !await IsRefusedAsync(primary, cancellationToken))
+        {
+            return;
+        }
+
+        if (ClusterAccounts.Beside(answer.AgentAccount) is { } unused)
+        {
+            plan.NewAccounts = unused.Encrypt(enrollment.Authority.Secrets);
+            plan.DropsOtherAccounts = true;
+        }
+
+        plan.Add(SetupTaskKind.AddAccounts, $"Create Ham4Db's accounts on {primary}, with generated passwords.", primary);
+        plan.Add(SetupTaskKind.AwaitAccounts, "Wait until every server has them.");
+        plan.Add(SetupTaskKind.SwapAccounts, "Use those accounts.");
+    }
+
+    private async Task<bool> IsRefusedAsync(string host, CancellationToken cancellationToken)
+    {
+        var key = options.Stored.FindHost(host)!.Key;
+        var probe = await engines.For(key).ProbeAsync(key, ProbeTimeouts.Patient, cancellationToken);
+        return probe.Failure?.Kind == ProbeFailureKind.AccessDenied;
     }
 
     private async Task EnsureNameIsFreeAsync(SetupPlan plan, string? ownId, CancellationToken cancellationToken)

@@ -35,17 +35,37 @@ internal static class HostCommands
         {
             Description = "Admit a manager, which receives the CA's key, instead of hosts and routers.",
         };
+        var replace = new Option<string>("--replace")
+        {
+            Description = "Admit only this database host, which was reinstalled. It keeps its data and its place in the cluster.",
+            HelpName = "host",
+        };
+        var revoke = new Option<bool>("--revoke") { Description = "Make no token, and revoke all that were made so far." };
         return ClientCommand.Create(
             "token",
             "Make a token with which hosts can join for two hours.",
             environment,
-            [manager],
+            [manager, replace, revoke],
             async (run, cancellationToken) =>
             {
+                if (run.Parsed.GetValue(revoke))
+                {
+                    await run.Api.DeleteAsync(TokenPath, cancellationToken);
+                    run.Print("All join tokens are revoked. Hosts that have joined stay.");
+                    return;
+                }
+
+                // An older manager rejects a property that it does not know.
                 var isForManager = run.Parsed.GetValue(manager);
+                var body = new JsonObject { ["isForManager"] = isForManager };
+                if (run.Parsed.GetValue(replace) is { } replaced)
+                {
+                    body["replaces"] = replaced;
+                }
+
                 var answer = await run.Api.PostAsync(
                     TokenPath,
-                    new JsonObject { ["isForManager"] = isForManager }.ToJsonString(),
+                    body.ToJsonString(),
                     cancellationToken
                 );
                 var token = answer.Read<JoinTokenView>();

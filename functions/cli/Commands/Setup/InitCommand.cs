@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Ham4Db.Cli.Client;
+using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Cli.Commands.Setup;
@@ -14,7 +15,7 @@ internal static class InitCommand
         var address = ManagerInstallation.AddressOption();
         var certificate = new Option<string>("--ca-cert")
         {
-            Description = "Use your own CA: its certificate, followed by those above it.",
+            Description = "Use or renew your own CA: its certificate, followed by those above it.",
             HelpName = "file",
         };
         var key = new Option<string>("--ca-key")
@@ -58,14 +59,8 @@ internal static class InitCommand
         }
 
         var authority = ManagerInstallation.LoadAuthority();
-        if (own is not null && own.Pem != authority.Pem)
-        {
-            throw new CliException(
-                ExitCodes.Refused,
-                $"This manager has another CA in {ManagerInstallation.AuthorityFolder}, and its hosts depend on it."
-            );
-        }
-
+        var isRenewed = own is not null && own.Pem != authority.Pem;
+        authority = isRenewed ? await RenewAsync(authority, own!) : authority;
         if (await ManagerInstallation.IsConfiguredByHandAsync())
         {
             throw new CliException(
@@ -85,9 +80,14 @@ internal static class InitCommand
             authority,
             name,
             others: [],
-            isChanged: false,
+            isChanged: isRenewed,
             cancellationToken
         );
+        if (isRenewed)
+        {
+            return $"The CA is valid until {authority.Expiry:u}, and the database hosts get it automatically.\nRepeat this command on every other manager, and 'ham4db router add' on every router.";
+        }
+
         var token = new JoinToken(IsForManager: false, now, now + JoinToken.Lifetime).Write(authority);
         return $"""
             The manager {(
@@ -101,6 +101,21 @@ internal static class InitCommand
 
             Then run 'ham4db create NAME HOST HOST HOST' here, or 'ham4db protect' for an existing cluster.
             """;
+    }
+
+    private static async Task<Authority> RenewAsync(Authority present, Authority offered)
+    {
+        if (!AuthorityPin.Renews(offered.Pem, present.Pem))
+        {
+            throw new CliException(
+                ExitCodes.Refused,
+                $"This manager has another CA in {ManagerInstallation.AuthorityFolder}, and its hosts depend on it. A renewed one needs the same name and key, and a later expiry."
+            );
+        }
+
+        var renewed = new Authority(offered.Pem, present.KeyPem, present.Secret);
+        await ManagerInstallation.SaveAsync(renewed);
+        return renewed;
     }
 
     private static Authority? ReadOwn(string? certificateFile, string? keyFile, DateTimeOffset now)

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Ham4Db.Cli.Client;
 using Ham4Db.Engines.Shared.Joining;
+using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Api;
 using Ham4Db.Functions.Configuration;
 
@@ -49,7 +50,7 @@ internal static class JoinCommand
         var (client, managers) = await JoinClient.OpenAsync(manager, token, cancellationToken);
         using var closing = client;
         var hasOtherAuthority =
-            ManagerInstallation.HasAuthority && ManagerInstallation.LoadAuthority().Pem != client.Authority;
+            ManagerInstallation.HasAuthority && !AuthorityPin.IsSame(client.Authority, ManagerInstallation.LoadAuthority().Pem);
         if (hasOtherAuthority || await ManagerInstallation.IsConfiguredByHandAsync())
         {
             throw new CliException(
@@ -67,8 +68,10 @@ internal static class JoinCommand
         );
         var authority = new Authority(client.Authority, $"{shared["authorityKey"]}", $"{shared["secret"]}");
         await EnsureReachableAsync(client, authority, cancellationToken);
+        var isChanged = ManagerInstallation.HasAuthority && ManagerInstallation.LoadAuthority().Pem != authority.Pem;
         await ManagerInstallation.SaveAsync(authority);
-        var isChanged = await ManagerInstallation.SetVariableAsync(
+        isChanged |= await ManagerInstallation.AdoptConfigurationAsync(shared["configuration"]?.ToString());
+        isChanged |= await ManagerInstallation.SetVariableAsync(
             ManagerInstallation.StorageVariable,
             $"{shared["storage"]}"
         );

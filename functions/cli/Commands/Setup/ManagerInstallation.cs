@@ -103,6 +103,13 @@ internal static class ManagerInstallation
         );
     }
 
+    /// <summary>Replaces the package's sample. A configuration from an earlier run stays, because it may have been edited.</summary>
+    /// <returns>Whether it has changed.</returns>
+    public static async Task<bool> AdoptConfigurationAsync(string? text) =>
+        text?.Contains(AuthorityFolder, StringComparison.Ordinal) == true
+        && (await SystemSetup.ReadAsync(ConfigurationFile))?.Contains(AuthorityFolder, StringComparison.Ordinal) != true
+        && await SystemSetup.WriteAsync(ConfigurationFile, text, SystemSetup.ForGroup, Owner);
+
     public static async Task<string?> ReadVariableAsync(string name) =>
         EnvironmentFile.Parse(await SystemSetup.ReadAsync(VariablesFile) ?? "").GetValueOrDefault(name);
 
@@ -144,19 +151,7 @@ internal static class ManagerInstallation
         var url = (name is null ? await ReadVariableAsync(UrlVariable) : null)
             ?? new UriBuilder(Uri.UriSchemeHttps, NameOf(name), Port).Uri.AbsoluteUri.TrimEnd('/');
         isChanged |= await SetVariableAsync(UrlVariable, url);
-        if (
-            (await SystemSetup.ReadAsync(ConfigurationFile))?.Contains(AuthorityFolder, StringComparison.Ordinal)
-            != true
-        )
-        {
-            isChanged |= await SystemSetup.WriteAsync(
-                ConfigurationFile,
-                Configuration(authority),
-                SystemSetup.ForGroup,
-                Owner
-            );
-        }
-
+        isChanged |= await AdoptConfigurationAsync(Configuration(authority));
         var local = $"https://localhost:{Port}";
         var client = new ClientSettings(
             string.Join(' ', others.Except([url]).Prepend(local)),

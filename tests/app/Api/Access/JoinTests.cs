@@ -138,6 +138,40 @@ public sealed class JoinTests : IAsyncLifetime
         );
     }
 
+    [Fact]
+    public async Task A_revocation_ends_every_earlier_token_and_no_later_one()
+    {
+        var earlier = await RequestTokenAsync("{}");
+
+        await _host.SendAsync(HttpMethod.Delete, "/api/v2/join-tokens", null, Admin);
+
+        Assert.Contains("was revoked", (await JoinAsync(earlier)).Text, StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.OK, (await JoinAsync(await RequestTokenAsync("{}"))).Status);
+    }
+
+    [Fact]
+    public async Task Only_a_token_for_its_replacement_takes_a_member_over_and_only_once()
+    {
+        await JoinAsync(Token());
+        await _host.Store.Setups.ChangeAsync(
+            "shop",
+            _ => new() { Name = "shop", Hosts = [Own], Run = new() },
+            ApiHost.Cancellation
+        );
+        var replacing = await RequestTokenAsync($$"""{"replaces":"{{Own}}"}""");
+
+        var ordinary = await JoinAsync(Token(), hostToken: $"{HostToken}1");
+        var misnamed = await JoinAsync(replacing, "127.0.0.3");
+        var first = await JoinAsync(replacing, hostToken: $"{HostToken}2");
+        var second = await JoinAsync(replacing, hostToken: $"{HostToken}3");
+
+        Assert.Contains($"ham4db token --replace {Own}", ordinary.Text, StringComparison.Ordinal);
+        Assert.Contains($"admits only {Own}", misnamed.Text, StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.OK, first.Status);
+        Assert.Contains("Another host has joined", second.Text, StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await ReportAsync(Own, 3306)).Status);
+    }
+
     [Theory]
     [InlineData(61, false)]
     [InlineData(59, true)]
@@ -167,7 +201,10 @@ public sealed class JoinTests : IAsyncLifetime
     private string Token() =>
         new JoinToken(false, DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddHours(1)).Write(_authority);
 
-    private async Task<ApiReply> JoinAsync(string token, string name = Own)
+    private async Task<string> RequestTokenAsync(string body) =>
+        (await _host.PostAsync("/api/v2/join-tokens", body, Admin)).Raw.GetProperty("token").GetString()!;
+
+    private async Task<ApiReply> JoinAsync(string token, string name = Own, string hostToken = HostToken)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var publicKey = Convert.ToBase64String(key.ExportSubjectPublicKeyInfo());
@@ -181,7 +218,7 @@ public sealed class JoinTests : IAsyncLifetime
                     engine = "mariadb",
                     port = 3306,
                     publicKey,
-                    hostToken = HostToken,
+                    hostToken,
                 }
             )
         );

@@ -23,18 +23,23 @@ internal sealed record JoinHostBody(
 
 /// <summary>What a host's agent reports about its certificate.</summary>
 /// <param name="CertificateExpiresAt">When it expires; null to request a new one.</param>
-internal sealed record HostReportBody(DateTimeOffset? CertificateExpiresAt = null);
+/// <param name="WantsProof">Its server refuses the accounts, so the manager is to test them on the primary.</param>
+internal sealed record HostReportBody(DateTimeOffset? CertificateExpiresAt = null, bool? WantsProof = null);
 
 /// <summary>The settings of a host's agent.</summary>
 /// <param name="Certificate">A new certificate; null if the present one stays.</param>
 /// <param name="Managers">The URLs of the managers.</param>
 /// <param name="UsesTls">Replication verifies the source's certificate.</param>
 /// <param name="Logins">The accounts of the host's cluster; empty if it is in none.</param>
+/// <param name="Authority">The CA's certificates, which change when its operator renews them.</param>
+/// <param name="AreLoginsProven">The manager was asked to test the accounts, and the primary has accepted them.</param>
 internal sealed record HostSettingsView(
     string? Certificate,
     IReadOnlyList<string> Managers,
     bool UsesTls,
-    IReadOnlyList<HostLogin> Logins
+    IReadOnlyList<HostLogin> Logins,
+    string Authority,
+    bool AreLoginsProven = false
 );
 
 /// <summary>A database account that an agent needs.</summary>
@@ -52,7 +57,8 @@ internal sealed record JoinManagerBody(string? Token, string? Name);
 /// <param name="AuthorityKey">The CA's key.</param>
 /// <param name="Secret">The key that encrypts stored passwords.</param>
 /// <param name="Storage">The address of the store.</param>
-internal sealed record ManagerSecretsView(string AuthorityKey, string Secret, string Storage);
+/// <param name="Configuration">This manager's configuration file; null unless 'ham4db init' has set the manager up.</param>
+internal sealed record ManagerSecretsView(string AuthorityKey, string Secret, string Storage, string? Configuration);
 
 /// <summary>An HAProxy that joins.</summary>
 /// <param name="Token">The join token.</param>

@@ -27,7 +27,8 @@ internal sealed record HostView(
 
 /// <summary>A request for a join token.</summary>
 /// <param name="IsForManager">It admits a manager instead of database hosts and routers.</param>
-internal sealed record JoinTokenBody(bool? IsForManager = null);
+/// <param name="Replaces">It admits only a reinstalled database host of this name, which keeps its place in its cluster.</param>
+internal sealed record JoinTokenBody(bool? IsForManager = null, string? Replaces = null);
 
 /// <summary>A join token.</summary>
 /// <param name="Token">The token. It also identifies the managers' CA.</param>

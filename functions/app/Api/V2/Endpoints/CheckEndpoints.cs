@@ -24,6 +24,8 @@ internal sealed class CheckEndpoints(
     SettingChecks settings,
     AgentChecks agents,
     OwnParts parts,
+    SharedKeys sharedKeys,
+    ManagerHeartbeats managers,
     SetupInspection inspection,
     RouterReach reach,
     KeyWriteCheck keys,
@@ -73,6 +75,7 @@ internal sealed class CheckEndpoints(
         lines.AddRange(members.OfType<CheckLine>());
         lines.AddRange(await agents.CheckAsync(topology, view.Record.Alias, cancellationToken));
         lines.AddRange(parts.Check(topology));
+        lines.AddRange(sharedKeys.Compare(managers.Living.Where(manager => manager.Name != managers.Name)));
         lines.AddRange(await RouterFindings.ReadAsync(store, options, record.ClusterId, cancellationToken));
         lines.AddRange(await RouterFindings.ReadWarningsAsync(store, options, record.ClusterId, cancellationToken));
         lines.AddRange(await reach.CheckAsync(topology, cancellationToken));

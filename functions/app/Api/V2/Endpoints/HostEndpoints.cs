@@ -38,6 +38,9 @@ internal sealed class HostEndpoints(
                 new() { Body = typeof(JoinTokenBody), IsBodyOptional = true }
             );
         group
+            .MapDelete("/join-tokens", RevokeTokensAsync)
+            .Named("RevokeJoinTokens", "Revokes every join token that has been made so far.", EndpointDoc.NoContent);
+        group
             .MapPost("/host-reports", ReportAsync)
             .Named(
                 "ReportHost",
@@ -153,16 +156,30 @@ internal sealed class HostEndpoints(
             cancellationToken
         );
         var isForManager = body.IsForManager == true;
-        var (token, expiresAt) = admission.NewToken(isForManager);
+        var replaced = body.Replaces is null ? "" : FindReplaced(body.Replaces, isForManager);
+        var (token, expiresAt) = admission.NewToken(isForManager, replaced);
+        var admitted = isForManager ? "managers" : replaced.Length > 0 ? $"a replacement of {replaced}" : "hosts and routers";
         await audit.WriteAsync(
             "join-token",
             "",
             instance: null,
             context.Caller(),
-            $"A token admits {(isForManager ? "managers" : "hosts and routers")} until {expiresAt:u}."
+            $"A token admits {admitted} until {expiresAt:u}."
         );
         var url = ManagerCertificate.UrlOf(options);
         return TypedResults.Json(new JoinTokenView(token, $"{url.Host}:{url.Port}", expiresAt), V2Json.Options);
+    }
+
+    private string FindReplaced(string given, bool isForManager) =>
+        !isForManager && options.Stored.FindHost(options.Stored.NameOf(given)) is { IsManager: false, RemovedAt: null } host
+            ? host.Name
+            : throw OperationException.Invalid("Only a database host that has joined needs a token for its replacement.");
+
+    private async Task<IResult> RevokeTokensAsync(HttpContext context, CancellationToken cancellationToken)
+    {
+        await joining.RevokeTokensAsync(cancellationToken);
+        await audit.WriteAsync("join-token", "", instance: null, context.Caller(), "All join tokens were revoked.");
+        return TypedResults.NoContent();
     }
 
     private async Task<JsonHttpResult<HostSettingsView>> ReportAsync(
@@ -191,7 +208,10 @@ internal sealed class HostEndpoints(
             await joining.RenewAsync(host, body.CertificateExpiresAt, cancellationToken),
             enrollment.ManagerUrls,
             cluster?.UsesTls == true,
-            [.. LoginsOf(host, ClusterAccounts.Decrypt(cluster?.Accounts, secret)), .. spare]
+            [.. LoginsOf(host, ClusterAccounts.Decrypt(cluster?.Accounts, secret)), .. spare],
+            enrollment.Authority.Pem,
+            body.WantsProof == true
+                && await members.ProbeAsync(cluster?.Hosts ?? [], cancellationToken) is { Primary.IsLastCheckValid: true }
         );
         return TypedResults.Json(view, V2Json.Options);
     }

@@ -77,7 +77,7 @@ internal sealed class JoinEndpoints(
         var certificate = await hosts.JoinHostAsync(body.Token, host, cancellationToken);
         await AuditAsync(context, $"The database host {host.Name} has joined.");
         return TypedResults.Json(
-            new HostSettingsView(certificate, enrollment.ManagerUrls, UsesTls: false, []),
+            new HostSettingsView(certificate, enrollment.ManagerUrls, UsesTls: false, [], enrollment.Authority.Pem),
             V2Json.Options
         );
     }
@@ -91,7 +91,7 @@ internal sealed class JoinEndpoints(
         await hosts.JoinManagerAsync(body.Token, body.Name, ManagerCertificate.UrlOf(options).Port, cancellationToken);
         await AuditAsync(context, $"The manager {body.Name} has received the CA's key.");
         return TypedResults.Json(
-            new ManagerSecretsView(enrollment.Authority.KeyPem, enrollment.Authority.Secret, options.Storage),
+            new ManagerSecretsView(enrollment.Authority.KeyPem, enrollment.Authority.Secret, options.Storage, await ReadConfigurationAsync(cancellationToken)),
             V2Json.Options
         );
     }
@@ -122,6 +122,13 @@ internal sealed class JoinEndpoints(
             [.. options.Stored.HostsBeside(entry.Cluster.Hosts).Select(host => $"{host.Key}")]
         ));
         return TypedResults.Json<IReadOnlyList<RoutedClusterView>>([.. views], V2Json.Options);
+    }
+
+    // The packages keep the file beside the CA's directory.
+    private async Task<string?> ReadConfigurationAsync(CancellationToken cancellationToken)
+    {
+        var file = Path.GetFullPath(Path.Combine(options.AuthorityFolder, "..", "ham4db.conf.json"));
+        return File.Exists(file) ? await File.ReadAllTextAsync(file, cancellationToken) : null;
     }
 
     private Task AuditAsync(HttpContext context, string message) =>

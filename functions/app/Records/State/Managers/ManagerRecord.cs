@@ -25,6 +25,9 @@ public sealed record ManagerRecord(string Name, string Address, long Beat, DateT
     /// <summary>It cannot write to its data directory, and therefore starts no recovery.</summary>
     public bool IsDiskFull { get; init; }
 
+    /// <summary>Digests of the settings on which managers must agree; null from an older version.</summary>
+    public IReadOnlyDictionary<string, string>? Settings { get; init; }
+
     /// <summary>Shards of which it can reach nothing, and that others are to probe if they can.</summary>
     public IReadOnlyList<int> OutOfReach { get; init; } = [];
 

@@ -30,6 +30,9 @@ public sealed record JoinedHost : StoredRecord
     /// <summary>When it was removed (UTC). Only a token that was made later lets it join again.</summary>
     public DateTimeOffset? RemovedAt { get; init; }
 
+    /// <summary>When this manager last revoked all join tokens (UTC); null if it never has.</summary>
+    public DateTimeOffset? TokensRevokedAt { get; init; }
+
     /// <summary>Whether it is a manager.</summary>
     public bool IsManager => ManagerUrl.Length > 0;
 

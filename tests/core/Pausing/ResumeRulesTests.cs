@@ -1,0 +1,46 @@
+using Ham4Db.Core.Pausing;
+using Ham4Db.Core.Tests.Fixtures;
+
+namespace Ham4Db.Core.Tests.Pausing;
+
+public sealed class ResumeRulesTests
+{
+    private static readonly Dictionary<string, (Func<TestFleet, TestFleet> Change, string Expected)> Situations = new()
+    {
+        ["further writes"] = (fleet => fleet.Has("1:1-150", 1), ""),
+        ["a replica is down"] = (fleet => fleet.Invalid(3), ""),
+        ["a restored primary"] = (fleet => fleet.Has("1:1-90", 1, 2, 3, 4), "lacks 10 transactions that the primary had"),
+        ["a replica is ahead"] = (fleet => fleet.Has("1:1-103", 2), "testhost:2 has 3 transactions that testhost:1 lacks"),
+        ["a stopped primary"] = (fleet => fleet.Dead(1), "testhost:1 cannot be compared"),
+        ["two primaries"] = (
+            fleet => fleet.Snapshot([2], server => server with { Replication = null, IsReadOnly = false }),
+            "replicate from no other"
+        ),
+    };
+
+    public static TheoryData<string> Names => [.. Situations.Keys];
+
+    [Theory, MemberData(nameof(Names))]
+    public void Only_what_would_look_like_a_failure_keeps_a_cluster_paused(string name)
+    {
+        var fleet = TestFleet.Oracle().Has("1:1-100", 1, 2, 3, 4);
+        var paused = PausedData.Of(fleet[1].Snapshot);
+        var (change, expected) = Situations[name];
+        var topology = change(fleet).Topology;
+
+        var divergence = ResumeRules.FindDivergence(topology, topology, paused).ToList();
+
+        Assert.Equal(expected.Length == 0 ? 0 : 1, divergence.Count);
+        Assert.Contains(expected, string.Concat(divergence), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("1:1-90", "testhost:2 loses 10 transactions")]
+    [InlineData("1:1-100", "testhost:2 had nothing that testhost:1 lacks")]
+    public void The_loss_of_a_member_is_what_the_source_lacks(string source, string expected)
+    {
+        var fleet = TestFleet.Oracle().Has("1:1-100", 2).Has(source, 1);
+
+        Assert.StartsWith(expected, ResumeRules.DescribeLoss(fleet[2], fleet[1].Snapshot), StringComparison.Ordinal);
+    }
+}
