@@ -190,7 +190,7 @@ internal static class AgentHost
         }
         else if (engine == Engine.Postgresql)
         {
-            services.AddSingleton<IServerSetup, PostgreSqlSetup>();
+            services.AddSingleton<IServerSetup, PostgreSqlSetup>().AddHostedService<PromotionCheckpoint>();
         }
     }
 

@@ -164,6 +164,9 @@ internal static partial class Log
     [LoggerMessage(95, LogLevel.Information, "{Folder} was acknowledged, and has now been deleted.")]
     public static partial void KeptDataDeleted(ILogger logger, string folder);
 
+    [LoggerMessage(97, LogLevel.Information, "The checkpoint after the promotion is left to the server: {Message}")]
+    public static partial void NoCheckpoint(ILogger logger, string message);
+
     [LoggerMessage(96, LogLevel.Warning, "Old files were not deleted: {Message}")]
     public static partial void UpkeepFailed(ILogger logger, string message);
 
