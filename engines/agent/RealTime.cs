@@ -24,4 +24,4 @@ using System.Diagnostics.CodeAnalysis;
     Scope = "type",
     Target = "~T:Ham4Db.Agent.PostgreSql.PostgreSqlRejoin"
 )]
-[assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:Ham4Db.Agent.Joining.JoinCommand")]
+[assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:Ham4Db.Agent.Joining.AgentInstallation")]

@@ -9,7 +9,7 @@ public sealed class BrowserTests(Supplies supplies)
     private const int PatienceMilliseconds = 300_000;
 
     [LongFact]
-    public async Task The_web_UI_creates_a_cluster_protects_it_again_and_adds_a_host()
+    public async Task The_web_UI_creates_a_cluster_protects_it_again_resumes_it_and_adds_a_host()
     {
         await using var lab = new Lab(supplies, "mariadb");
         using var shop = new Shop(lab);
@@ -39,6 +39,11 @@ public sealed class BrowserTests(Supplies supplies)
 
         await Button(page, "Protected").WaitForAsync();
         Assert.EndsWith("Protected.", await shop.RunAsync("m1", "ham4db check shop"), StringComparison.Ordinal);
+
+        await shop.RunAsync("m1", "ham4db pause shop");
+        await ClickAsync(page, "Resume");
+        await page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Resume" }).ClickAsync();
+        await Button(page, "Protected").WaitForAsync();
 
         await shop.RunAsync("m1", "ham4db place db1 db2 db3 --site east");
         await shop.RunAsync("db4", join);

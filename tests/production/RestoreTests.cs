@@ -37,7 +37,10 @@ public sealed class RestoreTests(Supplies supplies)
         await shop.SurviveAsync("resume", () => FollowAsync(shop, primary, time, "resume"));
 
         await AssertNotesAsync(lab, shop, "3");
-        await lab.RunAsync("m2", "ham4db recoveries | grep succeeded; ham4db audit | grep -i rotate");
+        await lab.RunAsync(
+            "m2",
+            "ham4db recoveries | grep succeeded; for page in 0 1 2; do ham4db audit --page $page; done | grep 'Rotate of shop'"
+        );
         await shop.SurviveAsync("next failover", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
     }
 
@@ -94,7 +97,10 @@ public sealed class RestoreTests(Supplies supplies)
     /// <returns>The last good moment.</returns>
     private static async Task<DateTimeOffset> DeleteByMistakeAsync(Lab lab, string primary)
     {
-        await lab.QueryAsync(primary, "CREATE TABLE notes (id INT PRIMARY KEY); INSERT INTO notes VALUES (1), (2), (3)");
+        await lab.QueryAsync(
+            primary,
+            "CREATE TABLE notes (id INT PRIMARY KEY); INSERT INTO notes VALUES (1), (2), (3)"
+        );
         await Task.Delay(Margin, TestContext.Current.CancellationToken);
         var target = DateTimeOffset.UtcNow;
         await Task.Delay(Margin, TestContext.Current.CancellationToken);
@@ -113,7 +119,10 @@ public sealed class RestoreTests(Supplies supplies)
 
         // A failover would have ended long before.
         await Task.Delay(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
-        await lab.RunAsync("m1", "{ ham4db status shop || true; } | tr -s '\\n ' ' ' | grep 'paused the cluster.*new disks'");
+        await lab.RunAsync(
+            "m1",
+            "{ ham4db status shop || true; } | tr -s '\\n ' ' ' | grep 'paused the cluster.*new disks'"
+        );
         await lab.RunAsync("db1", $"! systemctl is-active {unit} || exit 1; systemctl start {unit}");
         await lab.UntilAsync("m1", "ham4db resume shop");
     }

@@ -38,7 +38,11 @@ public sealed class Supplies : IAsyncLifetime
             cp {packages}/*_$(dpkg --print-architecture).deb {Share}
             """
         );
-        await AddImageAsync(Folder, "trixie", LongMatrix.IsWanted ? $"postgresql pgbackrest python3 curl {Applications}" : "");
+        await AddImageAsync(
+            Folder,
+            "trixie",
+            LongMatrix.IsWanted ? $"postgresql pgbackrest sqlite3 python3 curl {Applications}" : ""
+        );
     }
 
     /// <returns>The directory of hosts with Debian 12.</returns>

@@ -36,14 +36,20 @@ public sealed class TrustTests(Supplies supplies)
             await shop.RunAsync("m1", "ham4db init --address 10.0.0.21; ham4db hosts remove m1");
             await JoinAllAsync(shop, "10.0.0.21:3000");
             await lab.RunAsync("db2", "grep 10.0.0.21 /etc/ham4db/host/settings.json");
-            await lab.UntilAsync("m1", "{ ham4db status shop || true; } | tr -s '\\n ' ' ' | grep 'ham4db protect shop'");
+            await lab.UntilAsync(
+                "m1",
+                "{ ham4db status shop || true; } | tr -s '\\n ' ' ' | grep 'ham4db protect shop'"
+            );
             await lab.UntilAsync("db2", "journalctl -u ham4db-agent | grep 'keeps its own'");
             await lab.RunAsync("db2", "grep -E 'ham4db_(agent|manager)_b' /etc/ham4db/host/settings.json");
             await shop.RunAsync("m1", "ham4db protect shop");
         });
         await shop.SurviveAsync("no backup", async () =>
         {
-            await lab.RunAsync("m1", "systemctl stop ham4db; rm -r /var/lib/ham4db/* /etc/ham4db/*; touch /etc/ham4db/ham4db.env");
+            await lab.RunAsync(
+                "m1",
+                "systemctl stop ham4db; rm -r /var/lib/ham4db/* /etc/ham4db/*; touch /etc/ham4db/ham4db.env"
+            );
             await shop.RunAsync("m1", "ham4db init");
             await JoinAllAsync(shop, "m1:3000 --replace");
             await shop.RunAsync("m1", "ham4db protect shop db1 db2 db3");
@@ -69,12 +75,18 @@ public sealed class TrustTests(Supplies supplies)
         await lab.AddAsync(["m1", "m2", "lb1", .. shop.Servers]);
         await lab.RunAsync("m1", $"cd /srv; {Authorities}");
         await shop.RunAsync("m1", "ham4db init --ca-cert /srv/ca1.pem --ca-key /srv/ca.key");
-        await lab.RunAsync("m1", "sed -i 's/\"RecoverMaster/\"HangToleranceMilliseconds\": 9000, &/' /etc/ham4db/ham4db.conf.json; ham4db configuration reload");
+        await lab.RunAsync(
+            "m1",
+            "sed -i 's/\"RecoverMaster/\"HangToleranceMilliseconds\": 9000, &/' /etc/ham4db/ham4db.conf.json; ham4db configuration reload"
+        );
         await shop.FollowManualAsync();
         await shop.StartWritingAsync();
 
         await lab.RunAsync("m2", "sed -i s/9000/8000/ /etc/ham4db/ham4db.conf.json; ham4db configuration reload");
-        await lab.UntilAsync("m1", "ham4db check shop | tr -s '\\n ' ' ' | grep 'than this one for HangToleranceMilliseconds\\.'");
+        await lab.UntilAsync(
+            "m1",
+            "ham4db check shop | tr -s '\\n ' ' ' | grep 'than this one for HangToleranceMilliseconds\\.'"
+        );
 
         await shop.SurviveAsync("renewed CA", async () =>
         {

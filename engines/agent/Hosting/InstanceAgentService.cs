@@ -54,9 +54,9 @@ internal sealed class InstanceAgentService(
     public override Task<KeptTerm> KeepTerm(KeptTerm request, ServerCallContext context)
     {
         EnsureRightServer();
-        var kept = term.Keep(request);
-        kept.Pause = pause.Read();
-        return Task.FromResult(kept);
+        var answer = term.Keep(request);
+        answer.Pause = pause.Read();
+        return Task.FromResult(answer);
     }
 
     public override Task<OwnLog> ReadOwnLog(OwnLogRequest request, ServerCallContext context)

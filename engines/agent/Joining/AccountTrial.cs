@@ -8,7 +8,12 @@ using Ham4Db.Agent.Protocol;
 namespace Ham4Db.Agent.Joining;
 
 /// <summary>Tests an account from the managers before it replaces the agent's own. Their store may be a restored one.</summary>
-internal sealed class AccountTrial(AgentOptions options, CommandRunner runner, IServiceProvider services, TimeProvider time)
+internal sealed class AccountTrial(
+    AgentOptions options,
+    CommandRunner runner,
+    IServiceProvider services,
+    TimeProvider time
+)
 {
     /// <summary>Whether the local server accepts it.</summary>
     public async Task<bool> WorksAsync(Login offered, CancellationToken cancellationToken)
@@ -34,7 +39,12 @@ internal sealed class AccountTrial(AgentOptions options, CommandRunner runner, I
         }
 
         // The variable outranks the password file.
-        var programs = services.GetRequiredService<DatabasePrograms>().With(new Dictionary<string, string> { ["PGPASSWORD"] = login.Password });
-        return new PostgreSqlServer(options with { Database = database }, programs).SqlAsync("SELECT 1", cancellationToken);
+        var programs = services
+            .GetRequiredService<DatabasePrograms>()
+            .With(new Dictionary<string, string> { ["PGPASSWORD"] = login.Password });
+        return new PostgreSqlServer(options with { Database = database }, programs).SqlAsync(
+            "SELECT 1",
+            cancellationToken
+        );
     }
 }

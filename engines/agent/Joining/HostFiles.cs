@@ -39,7 +39,10 @@ internal sealed class HostFiles(string folder)
     /// <summary>The account that the managers have given the agent; null for none.</summary>
     public Login? ReadAgentLogin()
     {
-        if (ReadSettings()["Database"] is not JsonObject database || database["ManagerUser"]?.ToString() is not { } user)
+        if (
+            ReadSettings()["Database"] is not JsonObject database
+            || database["ManagerUser"]?.ToString() is not { } user
+        )
         {
             return null;
         }
@@ -108,7 +111,8 @@ internal sealed class HostFiles(string folder)
     /// <exception cref="IOException">Reading one of the files would never end.</exception>
     public void EnsurePlain() => Array.ForEach([Authority, Certificate, Key, Settings], ForeignFiles.EnsurePlain);
 
-    private static IEnumerable<JsonNode> LoginsIn(JsonNode answer) => (answer["logins"]?.AsArray() ?? []).OfType<JsonNode>();
+    private static IEnumerable<JsonNode> LoginsIn(JsonNode answer) =>
+        (answer["logins"]?.AsArray() ?? []).OfType<JsonNode>();
 
     private JsonObject DatabaseSettingsFor(JsonNode answer, Engine engine)
     {

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Ham4Db.Agent.Configuration;
-using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
 
@@ -24,7 +23,8 @@ internal sealed class HostSync(AgentOptions options, AccountTrial? trial = null)
 
     /// <summary>Whether the stored accounts and the CA are those that this process was started with.</summary>
     public bool IsCurrent =>
-        !_hasNewAuthority && JsonNode.DeepEquals(AccountsIn(File.ReadAllText(_files.Settings)), AccountsIn(options.HostSettings));
+        !_hasNewAuthority
+        && JsonNode.DeepEquals(AccountsIn(File.ReadAllText(_files.Settings)), AccountsIn(options.HostSettings));
 
     /// <param name="renews">Requests a new certificate even if none is due.</param>
     /// <param name="cancellationToken">Gives up.</param>
@@ -95,7 +95,10 @@ internal sealed class HostSync(AgentOptions options, AccountTrial? trial = null)
 
     private void StoreCertificates(JsonNode answer)
     {
-        if (answer["authority"]?.ToString() is { } authority && AuthorityPin.Renews(authority, File.ReadAllText(_files.Authority)))
+        if (
+            answer["authority"]?.ToString() is { } authority
+            && AuthorityPin.Renews(authority, File.ReadAllText(_files.Authority))
+        )
         {
             _hasNewAuthority |= _files.Update(_files.Authority, authority);
             _files.Update(_files.ReloadMark, "");
@@ -125,10 +128,17 @@ internal sealed class HostSync(AgentOptions options, AccountTrial? trial = null)
             return;
         }
 
-        if (_files.ReadAgentLogin() is { } present && !present.Equals(offered) && !await trial.WorksAsync(offered, cancellationToken))
+        if (
+            _files.ReadAgentLogin() is { } present
+            && !present.Equals(offered)
+            && !await trial.WorksAsync(offered, cancellationToken)
+        )
         {
             // This server may be the one that is outdated or down, so the primary decides.
-            answer = await AskAsync(new() { ["certificateExpiresAt"] = ReadExpiry(), ["wantsProof"] = true }, cancellationToken);
+            answer = await AskAsync(
+                new() { ["certificateExpiresAt"] = ReadExpiry(), ["wantsProof"] = true },
+                cancellationToken
+            );
             if ((bool?)answer["areLoginsProven"] != true)
             {
                 throw new JoinException(Untested);

@@ -179,6 +179,11 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
         await TakeOver.RunAsync();
         await ConfigureAsync(request);
         await Chosen.InheritAsync(Chosen.Read());
+        if (await TakeOver.KeepsTargetAsync())
+        {
+            await RestartAsync();
+        }
+
         await _sql.QueryAsync(PostgreSqlAccounts.Add(request, version));
         if (request.Owner is not null)
         {
@@ -196,7 +201,8 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
             await ConfigureAsync(request);
         }
 
-        await _server.StopAsync(StopMode.StopFast, progress: null, CancellationToken.None);
+        // A standby that is ahead of its restored source ignores a fast shutdown for a minute.
+        await _server.StopAsync(StopMode.StopImmediate, progress: null, CancellationToken.None);
         DurableFile.Write(_files.EmptyMark, [], DurableFile.Private);
     }
 
@@ -358,9 +364,14 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
         // A request that is repeated or late finds nothing missing, so it restarts nothing.
         if (request.Restarts && missing.Exists(setting => running[setting.Name].NeedsRestart))
         {
-            await _server.StopAsync(StopMode.StopFast, progress: null, CancellationToken.None);
-            await _server.StartAsync(progress: null, CancellationToken.None);
+            await RestartAsync();
         }
+    }
+
+    private async Task RestartAsync()
+    {
+        await _server.StopAsync(StopMode.StopFast, progress: null, CancellationToken.None);
+        await _server.StartAsync(progress: null, CancellationToken.None);
     }
 
     private async Task AwaitCopyAsync(SetupRequest request)

@@ -30,6 +30,11 @@ internal sealed class PostgreSqlTakeOver(LocalSuperuser sql, string dataFolder)
         File.Exists(Path.Combine(dataFolder, "recovery.signal"))
         && await sql.QueryAsync("SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END") is ["f"];
 
+    /// <summary>Whether only a restart would remove the recovery target from the running settings.</summary>
+    public async Task<bool> KeepsTargetAsync() =>
+        await sql.QueryAsync("SELECT name FROM pg_settings WHERE pending_restart AND name LIKE 'recovery_target%'")
+            is [_, ..];
+
     public async Task RunAsync()
     {
         if (await IsRestoringAsync())

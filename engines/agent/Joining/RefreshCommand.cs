@@ -1,4 +1,3 @@
-using Ham4Db.Agent.Configuration;
 using Ham4Db.Engines.Shared.Joining;
 
 namespace Ham4Db.Agent.Joining;
@@ -23,9 +22,9 @@ internal static class RefreshCommand
 
         // The managers know the host by its engine and its port, so those take a join to change.
         var (engine, port) = ($"{earlier["Database"]?["Engine"]}", $"{earlier["Database"]?["Port"]}");
-        var server =
-            (await LocalServer.FindAllAsync()).Find(found => found.Product == engine && $"{found.Port}" == port)
-            ?? throw new JoinException($"No {engine} server runs on port {port}. Start it there first.");
+        var server = (await LocalServer.FindAllAsync()).Find(found =>
+            found.Product == engine && $"{found.Port}" == port
+        ) ?? throw new JoinException($"No {engine} server runs on port {port}. Start it there first.");
         var account = await server.ReadAccountAsync();
         var installation = new AgentInstallation(server, name, account[0], account[1]);
         await installation.CheckAsync();

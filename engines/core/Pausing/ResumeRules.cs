@@ -13,10 +13,7 @@ public sealed record PausedData(string Identifier, string Position)
 
     /// <summary>What a primary was last seen to have.</summary>
     public static PausedData Of(InstanceSnapshot? primary) =>
-        new(
-            IdentifierOf(primary),
-            primary?.ExecutedGtidSet is { Length: <= LongestPosition } position ? position : ""
-        );
+        new(IdentifierOf(primary), primary?.ExecutedGtidSet is { Length: <= LongestPosition } position ? position : "");
 
     // Every MySQL server has its own, so a switchover by hand would look like other data.
     internal static string IdentifierOf(InstanceSnapshot? server) =>
@@ -34,7 +31,8 @@ public static class ResumeRules
     {
         var roots = later
             .Members.Values.Where(member =>
-                member is { IsLastCheckValid: true, IsDemoted: false, HasDeparted: false } && later.IsPrimary(member.Key)
+                member is { IsLastCheckValid: true, IsDemoted: false, HasDeparted: false }
+                && later.IsPrimary(member.Key)
             )
             .Select(member => member.Snapshot)
             .ToList();

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Ham4Db.Engines.Shared.Logging;
 
 /// <summary>Keeps this process's latest log entries for <c>ham4db report</c>, because its account cannot read the journal.</summary>
@@ -53,7 +51,12 @@ internal sealed class RecentLog(TimeProvider time) : ILoggerProvider
 
         public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            log.Add($"{logLevel} {category}: {formatter(state, exception)} {exception}".TrimEnd());
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter
+        ) => log.Add($"{logLevel} {category}: {formatter(state, exception)} {exception}".TrimEnd());
     }
 }

@@ -33,7 +33,10 @@ internal sealed class TableMirror(ITableStore source, ITableStore target)
     }
 
     /// <summary>What has to be written so that a table of the target is that of the source. Both come in the same order.</summary>
-    public async IAsyncEnumerable<RowWrite> DifferencesAsync(string table, [EnumeratorCancellation] CancellationToken ct)
+    public async IAsyncEnumerable<RowWrite> DifferencesAsync(
+        string table,
+        [EnumeratorCancellation] CancellationToken ct
+    )
     {
         await using var ours = source.QueryAsync(table, new(), ct).GetAsyncEnumerator(ct);
         await using var theirs = target.QueryAsync(table, new(), ct).GetAsyncEnumerator(ct);

@@ -8,6 +8,9 @@ namespace Ham4Db.Storage;
 /// </summary>
 public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDisposable
 {
+    /// <summary>The problem that is reported during <see cref="KeepAsync"/>.</summary>
+    public const string KeptReason = "The cluster that holds the store is paused.";
+
     /// <summary>After so long without an answer the copy is used. A store whose own primary is replaced may take no longer.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
@@ -63,7 +66,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         try
         {
             _isKept = _wasKept = _kept.FindIdAsync().GetAwaiter().GetResult() is not null;
-            _shared = _isKept ? throw new StoreUnavailableException("The store's cluster was paused.") : open();
+            _shared = _isKept ? throw new StoreUnavailableException(KeptReason) : open();
             // A process that died while it was cut off has left what is yet to be merged.
             if (_changes.AnyAsync().GetAwaiter().GetResult())
             {
@@ -245,7 +248,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     /// was restored or replaced, and is overwritten with the copy.
     /// </summary>
     /// <exception cref="StoreUnavailableException">There is no complete copy, or it cannot be written.</exception>
-    public async Task KeepAsync(string id, string reason)
+    public async Task KeepAsync(string id)
     {
         if (_isKept && await _kept.FindIdAsync() == id)
         {
@@ -259,7 +262,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
             var shared = _detached is null && await TryCopyAsync() ? _shared : null;
             await _kept.KeepAsync(shared, id, _stop.Token);
             (_isKept, _wasKept) = (true, true);
-            await DetachAsync(reason);
+            await DetachAsync(KeptReason);
         }
         finally
         {
@@ -443,7 +446,8 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
             await CopyAsync();
             return true;
         }
-        catch (Exception exception) when (exception is StoreUnavailableException or OperationCanceledException && _copy.IsWhole)
+        catch (Exception exception)
+            when (exception is StoreUnavailableException or OperationCanceledException && _copy.IsWhole)
         {
             return false;
         }

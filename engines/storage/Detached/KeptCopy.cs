@@ -63,7 +63,10 @@ internal sealed class KeptCopy(ITableStore local, CopiedTables tables, TimeProvi
         }
 
         var claim = await shared.GetAsync(Table, Claims, kept.Id, ct);
-        if (claim is not null && time.GetUtcNow() - JsonSerializer.Deserialize<DateTimeOffset>(claim.Json) < ClaimLifetime)
+        if (
+            claim is not null
+            && time.GetUtcNow() - JsonSerializer.Deserialize<DateTimeOffset>(claim.Json) < ClaimLifetime
+        )
         {
             throw Busy();
         }
@@ -90,7 +93,11 @@ internal sealed class KeptCopy(ITableStore local, CopiedTables tables, TimeProvi
         foreach (var table in Carried(listed).Except(tables.All).Except(tables.Own))
         {
             var rows = await local.QueryAsync(table, new(), ct).ToListAsync(ct);
-            await local.WriteBatchAsync(table, rows.ConvertAll(row => new RowWrite(WriteKind.Delete, row.PartitionKey, row.RowKey)), ct);
+            await local.WriteBatchAsync(
+                table,
+                rows.ConvertAll(row => new RowWrite(WriteKind.Delete, row.PartitionKey, row.RowKey)),
+                ct
+            );
         }
 
         _missedAt = null;

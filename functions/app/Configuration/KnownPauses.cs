@@ -28,7 +28,9 @@ internal sealed class KnownPauses
 
     /// <summary>The latest start or end of a pause among these servers; null for none.</summary>
     public ClusterPause? FindLatest(IEnumerable<InstanceKey> servers) =>
-        IsEmpty ? null : servers.Select(key => _latest.GetValueOrDefault(Plain(key))).MaxBy(pause => pause?.Serial ?? 0);
+        IsEmpty
+            ? null
+            : servers.Select(key => _latest.GetValueOrDefault(Plain(key))).MaxBy(pause => pause?.Serial ?? 0);
 
     /// <summary>The pause of the cluster that has these servers; null if it is not paused.</summary>
     public ClusterPause? Find(IEnumerable<InstanceKey> servers) =>

@@ -20,6 +20,7 @@ internal static class AgentServices
             .AddSingleton<AgentTestimony>()
             .AddSingleton<AgentTerms>()
             .AddSingleton<AgentPauses>()
+            .AddSingleton<Lockouts>()
             .AddSingleton<RebuildAgents>()
             .AddSingleton<KeptData>()
             .AddSingleton<DataOwnership>()

@@ -16,6 +16,7 @@ public sealed partial class AccountUpkeep(
     AgentDirectory agents,
     AgentClient client,
     EngineRegistry engines,
+    Lockouts lockouts,
     Ham4DbOptions options,
     TimeProvider time,
     ILogger<AccountUpkeep> logger
@@ -25,13 +26,6 @@ public sealed partial class AccountUpkeep(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<InstanceKey, long> _triedAt = new();
-    private readonly ConcurrentDictionary<InstanceKey, ClusterAccounts> _refused = new();
-
-    /// <summary>Whether a server has refused the stored accounts, and its agent has not restored them.</summary>
-    public bool IsLockedOutOf(ClusterMember member) =>
-        !member.IsLastCheckValid
-        && _refused.TryGetValue(member.Key, out var accounts)
-        && accounts == options.Stored.AccountsOf(member.Key);
 
     /// <summary>Whether Ham4Db knows a server's accounts. A change of the setup exchanges them itself.</summary>
     private bool Covers(InstanceKey key) =>
@@ -49,7 +43,7 @@ public sealed partial class AccountUpkeep(
     public async Task RunAsync(ClusterMember member, ServerSetup setup, CancellationToken cancellationToken)
     {
         var key = member.Key;
-        _refused.TryRemove(key, out _);
+        lockouts.Remove(key);
         var isAgentRefused = setup is { Accounts: not null, Agent.IsLoggedIn: false };
         if (
             options.Stored.AccountsOf(key) is not { } accounts
@@ -63,7 +57,7 @@ public sealed partial class AccountUpkeep(
         _triedAt[key] = time.GetTimestamp();
         if (await RestoreAsync(agent, RequestFor(key, accounts), cancellationToken) is { } problem)
         {
-            _refused[key] = accounts;
+            lockouts.Add(key, accounts);
             LogFailed(logger, key, AgentFailures.Clean(problem));
         }
         else if (await IsRefusedAsync(key, accounts, isAgentRefused: false, cancellationToken))

@@ -94,10 +94,7 @@ public sealed class ClusterStateWriter(
 
         // While a recovery runs it publishes the primary itself.
         var described = FleetJson.Write(record);
-        if (
-            described != _described
-            && (record.Pause is not null || await IsBetweenRecoveriesAsync(cancellationToken))
-        )
+        if (described != _described && (record.Pause is not null || await IsBetweenRecoveriesAsync(cancellationToken)))
         {
             await store.Clusters.SaveAsync(record, cancellationToken);
             (_written, _described) = (record, described);

@@ -50,7 +50,9 @@ public sealed class HealthAnnouncer(
         var health = StoredHealth.Of(view, await globalSwitch.ReadAsync(cancellationToken));
         _plannedAt = PlannedWork.IsRunning(topology, options) ? now : _plannedAt;
         var isExpected =
-            IsSettling(health.State, state.LastRecovery?.EndedAt, now) || IsSettling(health.State, _plannedAt, now);
+            IsSettling(health.State, state.LastRecovery?.EndedAt, now)
+            || IsSettling(health.State, _plannedAt, now)
+            || (health.State == HealthState.Degraded && PlannedWork.IsResuming(topology, options));
         if (health.State != state.AnnouncedHealth && !isExpected)
         {
             var announcement = new HealthAnnouncement(health.State, HookEvents.Of(record, health, now));

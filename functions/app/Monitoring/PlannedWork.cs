@@ -12,6 +12,12 @@ internal static class PlannedWork
     public static bool IsSettingUp(ClusterTopology topology, Ham4DbOptions options) =>
         topology.Members.Keys.Any(key => options.Stored.ClusterOf(key.Host) is { Run.State: SetupState.Running });
 
+    /// <summary>Whether the replicas of a resumed cluster are still being copied.</summary>
+    public static bool IsResuming(ClusterTopology topology, Ham4DbOptions options) =>
+        topology.Members.Keys.Any(key =>
+            options.Stored.ClusterOf(key.Host) is { Run: { State: SetupState.Running, Resumption: not null } }
+        );
+
     public static bool HasTakenMemberOut(ClusterTopology topology) =>
         topology.Members.Values.Any(member =>
             MemberHealth.IsExcused(member) || member is { IsRebuilding: true, IsRebuildAutomatic: false }

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
-using Ham4Db.Cli.Client;
 
 namespace Ham4Db.Cli.Commands;
 
@@ -25,12 +24,15 @@ internal static class ReportCommand
             [output],
             async (run, cancellationToken) =>
             {
-                var path = run.Parsed.GetValue(output) ?? $"ham4db-report-{environment.Time.GetUtcNow():yyyyMMdd-HHmmss}.tar.gz";
+                var path = run.Parsed.GetValue(output)
+                    ?? $"ham4db-report-{environment.Time.GetUtcNow():yyyyMMdd-HHmmss}.tar.gz";
                 var contents = new ReportContents(run);
                 await contents.CollectAsync(cancellationToken);
                 await WriteAsync(path, contents.Files);
                 run.Print(contents.Gaps);
-                run.Print($"Wrote {path}. It has host names, account names and error messages, so read it before you share it.");
+                run.Print(
+                    $"Wrote {path}. It has host names, account names and error messages, so read it before you share it."
+                );
             }
         );
     }
@@ -51,7 +53,9 @@ internal static class ReportCommand
             foreach (var (name, text) in files)
             {
                 using var content = new MemoryStream(Encoding.UTF8.GetBytes(text));
-                await archive.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, $"ham4db-report/{name}") { DataStream = content });
+                await archive.WriteEntryAsync(
+                    new PaxTarEntry(TarEntryType.RegularFile, $"ham4db-report/{name}") { DataStream = content }
+                );
             }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)

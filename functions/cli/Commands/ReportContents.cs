@@ -11,7 +11,16 @@ internal sealed class ReportContents(CommandRun run)
 {
     private const int MostRecoveries = 20;
 
-    private static readonly string[] Lists = ["managers", "hosts", "instances", "analysis", "audit", "operations", "work"];
+    private static readonly string[] Lists =
+    [
+        "managers",
+        "hosts",
+        "instances",
+        "analysis",
+        "audit",
+        "operations",
+        "work",
+    ];
     private static readonly string[] ClusterParts = ["check", "desired", "routers", "rebuilds", "sites"];
 
     public SortedDictionary<string, string> Files { get; } = new(StringComparer.Ordinal);
@@ -33,12 +42,22 @@ internal sealed class ReportContents(CommandRun run)
         await AddClustersAsync(cancellationToken);
         foreach (var uid in (await ListAsync("recoveries", "uid", cancellationToken)).Take(MostRecoveries))
         {
-            await AddAsync(run.Api, $"recoveries/{Plain(uid)}.json", ApiClient.Path("v2", "recoveries", uid), cancellationToken);
+            await AddAsync(
+                run.Api,
+                $"recoveries/{Plain(uid)}.json",
+                ApiClient.Path("v2", "recoveries", uid),
+                cancellationToken
+            );
         }
 
         foreach (var agent in await ListAsync("agents", "id", cancellationToken))
         {
-            await AddAsync(run.Api, $"agents/{Plain(agent)}.log", ApiClient.Path("v2", "logs", "agents", agent), cancellationToken);
+            await AddAsync(
+                run.Api,
+                $"agents/{Plain(agent)}.log",
+                ApiClient.Path("v2", "logs", "agents", agent),
+                cancellationToken
+            );
         }
 
         await AddManagersAsync(cancellationToken);
@@ -91,7 +110,12 @@ internal sealed class ReportContents(CommandRun run)
         return answer is null ? [] : [.. answer.Json.EnumerateArray().Select(item => $"{item.GetProperty(key)}")];
     }
 
-    private async Task<ApiAnswer?> AddAsync(ApiClient api, string name, string path, CancellationToken cancellationToken)
+    private async Task<ApiAnswer?> AddAsync(
+        ApiClient api,
+        string name,
+        string path,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

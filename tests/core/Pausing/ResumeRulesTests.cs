@@ -9,8 +9,14 @@ public sealed class ResumeRulesTests
     {
         ["further writes"] = (fleet => fleet.Has("1:1-150", 1), ""),
         ["a replica is down"] = (fleet => fleet.Invalid(3), ""),
-        ["a restored primary"] = (fleet => fleet.Has("1:1-90", 1, 2, 3, 4), "lacks 10 transactions that the primary had"),
-        ["a replica is ahead"] = (fleet => fleet.Has("1:1-103", 2), "testhost:2 has 3 transactions that testhost:1 lacks"),
+        ["a restored primary"] = (
+            fleet => fleet.Has("1:1-90", 1, 2, 3, 4),
+            "lacks 10 transactions that the primary had"
+        ),
+        ["a replica is ahead"] = (
+            fleet => fleet.Has("1:1-103", 2),
+            "testhost:2 has 3 transactions that testhost:1 lacks"
+        ),
         ["a stopped primary"] = (fleet => fleet.Dead(1), "testhost:1 cannot be compared"),
         ["two primaries"] = (
             fleet => fleet.Snapshot([2], server => server with { Replication = null, IsReadOnly = false }),

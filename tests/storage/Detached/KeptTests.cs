@@ -69,7 +69,7 @@ public sealed class KeptTests : IAsyncLifetime
     private static async Task KeepAsync(DetachableTableStore store)
     {
         await store.MarkAsync(Mark);
-        await store.KeepAsync(Mark, "The cluster is paused.");
+        await store.KeepAsync(Mark);
     }
 
     private static async Task ReleaseAsync(DetachableTableStore store)
@@ -78,7 +78,10 @@ public sealed class KeptTests : IAsyncLifetime
         var started = TimeProvider.System.GetTimestamp();
         while (store.Detached is not null)
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(started) < TimeSpan.FromSeconds(30), store.Detached?.Problem);
+            Assert.True(
+                TimeProvider.System.GetElapsedTime(started) < TimeSpan.FromSeconds(30),
+                store.Detached?.Problem
+            );
             await Task.Delay(50, Token);
         }
     }

@@ -2,7 +2,6 @@ using Ham4Db.Core.Health;
 using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
-using Ham4Db.Functions.Monitoring;
 
 namespace Ham4Db.Functions.Changes;
 
@@ -12,7 +11,7 @@ public sealed class OwnParts(
     MisdirectedAgents misdirected,
     ManagerHeartbeats managers,
     OwnCertificates certificates,
-    AccountUpkeep accounts,
+    Lockouts lockouts,
     FleetStore store,
     Ham4DbOptions options,
     TimeProvider time
@@ -37,10 +36,16 @@ public sealed class OwnParts(
     private CheckLine Expiring(string certificate, DateTimeOffset expiry, InstanceKey? key)
     {
         var advice =
-            options.AuthorityFolder.Length > 0 && AuthorityPin.ExpiryOf(File.ReadAllText(options.AuthorityFile())) <= expiry
+            options.AuthorityFolder.Length > 0
+            && AuthorityPin.ExpiryOf(File.ReadAllText(options.AuthorityFile())) <= expiry
                 ? "The CA expires then. Renew it with the same key, and run 'ham4db init --ca-cert FILE --ca-key FILE' on each manager."
                 : "On a joined host, run 'ham4db-agent renew'. Otherwise replace its files; no restart is needed.";
-        return new(CheckTopic.Certificates, CheckStatus.Warn, $"{certificate} is valid only until {expiry:u}. {advice}", Instance: key);
+        return new(
+            CheckTopic.Certificates,
+            CheckStatus.Warn,
+            $"{certificate} is valid only until {expiry:u}. {advice}",
+            Instance: key
+        );
     }
 
     private IEnumerable<CheckLine> CheckManagers()
@@ -120,7 +125,7 @@ public sealed class OwnParts(
             yield break;
         }
 
-        if (accounts.IsLockedOutOf(member) && options.Stored.ClusterOf(key.Host) is { } cluster)
+        if (lockouts.Covers(member) && options.Stored.ClusterOf(key.Host) is { } cluster)
         {
             yield return new(
                 CheckTopic.Agents,

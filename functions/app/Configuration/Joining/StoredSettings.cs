@@ -69,7 +69,8 @@ internal sealed class StoredSettings
     public string NameOf(string? typed)
     {
         var given = (typed ?? "").ToLowerInvariant();
-        return Hosts.FirstOrDefault(host => given == $"{host.Name}:{host.Port}" || given == $"{host.Key}")?.Name ?? given;
+        return Hosts.FirstOrDefault(host => given == $"{host.Name}:{host.Port}" || given == $"{host.Key}")?.Name
+            ?? given;
     }
 
     /// <summary>The servers of a cluster's hosts; none for an unknown cluster.</summary>

@@ -81,7 +81,10 @@ public sealed class AgentPauses(AgentDirectory agents, AgentClient client, Ham4D
 
         try
         {
-            if (Parse((await client.KeepPauseAsync(agent, request, timeout, CancellationToken.None)).Content) is { } kept)
+            if (
+                Parse((await client.KeepPauseAsync(agent, request, timeout, CancellationToken.None)).Content) is
+                { } kept
+            )
             {
                 options.Pauses.Note(key, kept);
             }

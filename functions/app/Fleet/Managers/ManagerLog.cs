@@ -35,6 +35,13 @@ internal static partial class ManagerLog
     public static partial void Detached(ILogger logger, string problem);
 
     [LoggerMessage(
+        3963,
+        LogLevel.Information,
+        "The cluster that holds the store is paused, so this manager works on its own copy"
+    )]
+    public static partial void LeftForPause(ILogger logger);
+
+    [LoggerMessage(
         1075,
         LogLevel.Warning,
         "The shared store is reachable again; changes made during the outage are merged"

@@ -11,7 +11,19 @@ public sealed class SharedKeys(ConfigurationState configuration)
     // A digest is stored and may be of a secret, so it is too short to confirm a guess.
     private const int DigestBytes = 2;
 
-    private static readonly string[] Beginnings = ["Access", "Administrator", "Authentication", "DataLoss", "Failover", "HangTolerance", "Prevent", "Promot", "Recover", "Webhooks"];
+    private static readonly string[] Beginnings =
+    [
+        "Access",
+        "Administrator",
+        "Authentication",
+        "DataLoss",
+        "Failover",
+        "HangTolerance",
+        "Prevent",
+        "Promot",
+        "Recover",
+        "Webhooks",
+    ];
     private static readonly string[] Endings = ["ClusterFilters", "Processes", "Admins"];
 
     private Digested? _last;
@@ -49,12 +61,18 @@ public sealed class SharedKeys(ConfigurationState configuration)
             .All.Where(key => IsShared(key) && !key.IsSame(options, OptionKey.Defaults))
             .ToDictionary(
                 key => key.Name,
-                key => Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(key.Get(options)))[..DigestBytes])
+                key =>
+                    Convert.ToHexStringLower(
+                        SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(key.Get(options)))[..DigestBytes]
+                    )
             );
 
     private List<string> FindDifferences(IReadOnlyDictionary<string, string> theirs) =>
         [
-            .. Digests.Keys.Union(theirs.Keys).Where(key => Digests.GetValueOrDefault(key) != theirs.GetValueOrDefault(key)).Order(StringComparer.Ordinal),
+            .. Digests
+                .Keys.Union(theirs.Keys)
+                .Where(key => Digests.GetValueOrDefault(key) != theirs.GetValueOrDefault(key))
+                .Order(StringComparer.Ordinal),
         ];
 
     private sealed record Digested(object Notes, IReadOnlyDictionary<string, string> Digests);

@@ -76,7 +76,11 @@ public static class SharedStorage
             },
             notice =>
             {
-                if (notice.Problem.Length > 0)
+                if (notice.Problem == DetachableTableStore.KeptReason)
+                {
+                    ManagerLog.LeftForPause(logger);
+                }
+                else if (notice.Problem.Length > 0)
                 {
                     ManagerLog.Detached(logger, notice.Problem);
                 }

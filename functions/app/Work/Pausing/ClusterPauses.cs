@@ -1,5 +1,4 @@
 using Ham4Db.Core.Pausing;
-using Ham4Db.Core.Rebuilding;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Monitoring;
@@ -64,7 +63,13 @@ internal sealed class ClusterPauses(
 
         List<string> problems = [.. missed.Values, .. (await pauses.OfferAsync(primaries, pause)).Values];
         EnsureMajority(servers, problems, "paused");
-        await audit.WriteAsync(AuditKind, clusterId, instance: null, caller, $"The cluster is paused. {pause.Reason}".TrimEnd());
+        await audit.WriteAsync(
+            AuditKind,
+            clusterId,
+            instance: null,
+            caller,
+            $"The cluster is paused. {pause.Reason}".TrimEnd()
+        );
         await pausedStore.FollowAsync();
         await UntilShownAsync(clusterId, servers, isPaused: true);
         return (pause, problems);
@@ -101,7 +106,13 @@ internal sealed class ClusterPauses(
         }
 
         await EndAsync(servers);
-        await audit.WriteAsync(AuditKind, clusterId, instance: null, caller, string.Join(' ', divergence.Prepend("The cluster is resumed.")));
+        await audit.WriteAsync(
+            AuditKind,
+            clusterId,
+            instance: null,
+            caller,
+            string.Join(' ', divergence.Prepend("The cluster is resumed."))
+        );
         await UntilShownAsync(clusterId, servers, isPaused: false);
         return (true, divergence);
     }
@@ -112,7 +123,10 @@ internal sealed class ClusterPauses(
         var missed = await pauses.OfferAsync(servers, new(NextSerial(servers), IsActive: false));
         if (missed.Count == servers.Count)
         {
-            throw new OperationException(OperationError.Unreachable, $"The cluster stays paused. {string.Join(' ', missed.Values)}");
+            throw new OperationException(
+                OperationError.Unreachable,
+                $"The cluster stays paused. {string.Join(' ', missed.Values)}"
+            );
         }
     }
 
@@ -141,7 +155,9 @@ internal sealed class ClusterPauses(
     private async Task<List<InstanceKey>> ReadAsync(ClusterTopology topology)
     {
         await agents.RefreshAsync(CancellationToken.None);
-        var servers = options.Stored.ServersBeside([.. topology.Members.Keys]).FindAll(key => agents.Find(key) is not null);
+        var servers = options
+            .Stored.ServersBeside([.. topology.Members.Keys])
+            .FindAll(key => agents.Find(key) is not null);
         if (servers.Count == 0)
         {
             throw OperationException.Refused(
@@ -169,7 +185,12 @@ internal sealed class ClusterPauses(
             await Task.Delay(Poll, time);
         }
 
-        var topology = await topologies.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, CancellationToken.None);
+        var topology = await topologies.ProbeAsync(
+            clusterId,
+            ProbeTimeouts.Patient,
+            dead: null,
+            CancellationToken.None
+        );
         var pause = new ClusterPause(Serial: 0, IsActive: true)
         {
             By = caller.Actor,

@@ -35,7 +35,9 @@ internal sealed partial class PausedStore(
 
             var address = StoreAddress.Parse(options.Storage);
             var engine = address.IsPostgreSql ? DatabaseEngine.PostgreSql : DatabaseEngine.MySql;
-            return options.Stored.ServersBeside(address.Hosts.Select(host => new InstanceKey(engine, host.Name, host.Port)).ToList());
+            return options.Stored.ServersBeside(
+                address.Hosts.Select(host => new InstanceKey(engine, host.Name, host.Port)).ToList()
+            );
         }
     }
 
@@ -61,7 +63,7 @@ internal sealed partial class PausedStore(
         {
             if (options.Pauses.Find(Servers) is { Source: null } pause)
             {
-                await shared.KeepAsync(IdOf(pause), "The cluster that holds the store is paused.");
+                await shared.KeepAsync(IdOf(pause));
             }
             else
             {
@@ -107,7 +109,11 @@ internal sealed partial class PausedStore(
 
     private static string IdOf(ClusterPause pause) => $"{pause.At.ToUnixTimeMilliseconds():x}";
 
-    [LoggerMessage(EventId = 3962, Level = LogLevel.Warning, Message = "The store of a paused cluster is not kept yet: {Problem}")]
+    [LoggerMessage(
+        EventId = 3962,
+        Level = LogLevel.Warning,
+        Message = "The store of a paused cluster is not kept yet: {Problem}"
+    )]
     private static partial void LogFailed(ILogger logger, string problem);
 
     private async Task<bool> TryFollowAsync()

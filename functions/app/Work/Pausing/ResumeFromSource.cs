@@ -161,7 +161,9 @@ internal sealed class ResumeFromSource(
     /// <returns>Null once the monitor has written the source alone, and without its past.</returns>
     private async Task<string?> ForgetOthersAsync(string clusterId, InstanceKey key, long epoch)
     {
-        var others = (await store.Directory.GetAsync(CancellationToken.None)).Of(clusterId).Where(entry => entry.Key != key);
+        var others = (await store.Directory.GetAsync(CancellationToken.None))
+            .Of(clusterId)
+            .Where(entry => entry.Key != key);
         foreach (var entry in others.ToList())
         {
             await store.Directory.RemoveAsync(entry, CancellationToken.None);

@@ -121,7 +121,12 @@ internal sealed class ResumePlanner(
         {
             IsConfirmed = true,
             DropsOtherAccounts = true,
-            Resumption = new(source.Name, pause?.HoldsApplications ?? unfinished!.HoldsApplications, acknowledgers, pause?.At ?? unfinished!.PausedAt),
+            Resumption = new(
+                source.Name,
+                pause?.HoldsApplications ?? unfinished!.HoldsApplications,
+                acknowledgers,
+                pause?.At ?? unfinished!.PausedAt
+            ),
         };
         return new(source, topology.ClusterId, pause, setup);
     }
@@ -188,7 +193,9 @@ internal sealed class ResumePlanner(
         refusals.AddRange(
             asked
                 .Zip(answers, (host, answer) => (Host: host, Version: answer.Answer?.Version ?? ""))
-                .Where(other => other.Version.Length > 0 && source.Version.Length > 0 && other.Version != source.Version)
+                .Where(other =>
+                    other.Version.Length > 0 && source.Version.Length > 0 && other.Version != source.Version
+                )
                 .Select(other =>
                     $"{other.Host.Name} runs version {AgentFailures.Clean(other.Version)}, and {plan.Source.Name} runs {AgentFailures.Clean(source.Version)}. Start a server of that version there, and run 'ham4db-agent refresh'."
                 )
@@ -227,11 +234,15 @@ internal sealed class ResumePlanner(
                     : $"{host.Key} is no member at present, and loses whatever {key} lacks."
             )
         );
-        plan.Losses.AddRange(plan.Dropped.Select(host => $"{host.Name} is removed from the cluster, and keeps its data."));
+        plan.Losses.AddRange(
+            plan.Dropped.Select(host => $"{host.Name} is removed from the cluster, and keeps its data.")
+        );
         plan.Setup.Notes.AddRange(
             topology
                 .Members.Keys.Where(member => !plan.Setup.Existing!.Hosts.Contains(member.Host))
-                .Select(member => $"{member} has not joined, so it is forgotten and left as it is. Stop it, or add it again.")
+                .Select(member =>
+                    $"{member} has not joined, so it is forgotten and left as it is. Stop it, or add it again."
+                )
         );
     }
 }

@@ -61,7 +61,9 @@ internal sealed class RunningWork(FleetStore store, AgentTerms terms, Ham4DbOpti
             return "A rolling restart is running.";
         }
 
-        var settings = managed is null ? null : await store.SettingsChanges.FindAsync(managed.Name, CancellationToken.None);
+        var settings = managed is null
+            ? null
+            : await store.SettingsChanges.FindAsync(managed.Name, CancellationToken.None);
         return settings is { State: SetupState.Running } ? "A change of settings is running." : null;
     }
 }

@@ -125,6 +125,12 @@ internal sealed class ClusterSteps(
             throw SetupAttempt.NotYet("A recovery or an operation is running.");
         }
 
+        // The policy ends the hold of the applications.
+        if (attempt.Cluster.Run.Resumption is not null && probed.Durability == DurabilityClass.Asynchronous)
+        {
+            throw SetupAttempt.NotYet("Commits do not wait for a replica yet.");
+        }
+
         await attempt.SaveAsync(now =>
             now with
             {

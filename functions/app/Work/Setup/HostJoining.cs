@@ -37,7 +37,9 @@ internal sealed class HostJoining(
 
         if (token.Replaces.Length > 0 && token.Replaces != name)
         {
-            throw OperationException.Refused($"The token admits only {token.Replaces}. Check this host's name, or use --address.");
+            throw OperationException.Refused(
+                $"The token admits only {token.Replaces}. Check this host's name, or use --address."
+            );
         }
 
         var settings = await enrollment.ReadSharedAsync(cancellationToken);

@@ -367,7 +367,12 @@ internal sealed partial class SetupPlanner(
     }
 
     // After a restore or a loss of the store, the agents and replicas keep their accounts until the other set works.
-    private async Task PlanAccountsAsync(SetupPlan plan, string primary, SetupAnswer answer, CancellationToken cancellationToken)
+    private async Task PlanAccountsAsync(
+        SetupPlan plan,
+        string primary,
+        SetupAnswer answer,
+        CancellationToken cancellationToken
+    )
     {
         plan.DropsOtherAccounts = plan.Existing?.Run is { DropsOtherAccounts: true, State: not SetupState.Succeeded };
         if (plan.Existing?.Accounts is not null && !await IsRefusedAsync(primary, cancellationToken))
@@ -381,7 +386,11 @@ internal sealed partial class SetupPlanner(
             plan.DropsOtherAccounts = true;
         }
 
-        plan.Add(SetupTaskKind.AddAccounts, $"Create Ham4Db's accounts on {primary}, with generated passwords.", primary);
+        plan.Add(
+            SetupTaskKind.AddAccounts,
+            $"Create Ham4Db's accounts on {primary}, with generated passwords.",
+            primary
+        );
         plan.Add(SetupTaskKind.AwaitAccounts, "Wait until every server has them.");
         plan.Add(SetupTaskKind.SwapAccounts, "Use those accounts.");
     }

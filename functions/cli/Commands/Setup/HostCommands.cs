@@ -37,10 +37,14 @@ internal static class HostCommands
         };
         var replace = new Option<string>("--replace")
         {
-            Description = "Admit only this database host, which was reinstalled. It keeps its data and its place in the cluster.",
+            Description =
+                "Admit only this database host, which was reinstalled. It keeps its data and its place in the cluster.",
             HelpName = "host",
         };
-        var revoke = new Option<bool>("--revoke") { Description = "Make no token, and revoke all that were made so far." };
+        var revoke = new Option<bool>("--revoke")
+        {
+            Description = "Make no token, and revoke all that were made so far.",
+        };
         return ClientCommand.Create(
             "token",
             "Make a token with which hosts can join for two hours.",
@@ -63,11 +67,7 @@ internal static class HostCommands
                     body["replaces"] = replaced;
                 }
 
-                var answer = await run.Api.PostAsync(
-                    TokenPath,
-                    body.ToJsonString(),
-                    cancellationToken
-                );
+                var answer = await run.Api.PostAsync(TokenPath, body.ToJsonString(), cancellationToken);
                 var token = answer.Read<JoinTokenView>();
                 var line = $"{(isForManager ? "ham4db" : "ham4db-agent")} join {token.Manager} --token {token.Token}";
                 await run.ShowAsync(answer, _ => run.Environment.Output.WriteLine(SafeText.Clean(line)));

@@ -50,7 +50,8 @@ internal static class JoinCommand
         var (client, managers) = await JoinClient.OpenAsync(manager, token, cancellationToken);
         using var closing = client;
         var hasOtherAuthority =
-            ManagerInstallation.HasAuthority && !AuthorityPin.IsSame(client.Authority, ManagerInstallation.LoadAuthority().Pem);
+            ManagerInstallation.HasAuthority
+            && !AuthorityPin.IsSame(client.Authority, ManagerInstallation.LoadAuthority().Pem);
         if (hasOtherAuthority || await ManagerInstallation.IsConfiguredByHandAsync())
         {
             throw new CliException(

@@ -16,7 +16,8 @@ internal static class PauseCommands
         var reason = new Option<string>("--reason") { Description = "Why. 'ham4db status' shows it." };
         var duration = new Option<string>("--for")
         {
-            Description = "How long you expect to need. After that, the pause raises an alert but does not end. Default: 1h.",
+            Description =
+                "How long you expect to need. After that, the pause raises an alert but does not end. Default: 1h.",
             HelpName = "duration",
         };
         var hold = new Option<bool>("--hold-applications")
@@ -99,8 +100,17 @@ internal static class PauseCommands
                 var dropped = parsed.GetValue(without) ?? [];
                 return (parsed.GetValue(from), parsed.GetValue(force)) switch
                 {
-                    (null, _) when dropped.Length > 0 => throw new CliException(ExitCodes.Usage, "--without requires --from."),
-                    (null, var isForced) => ResumeAsync(run, name, isForced, parsed.GetValue(dryRun), cancellationToken),
+                    (null, _) when dropped.Length > 0 => throw new CliException(
+                        ExitCodes.Usage,
+                        "--without requires --from."
+                    ),
+                    (null, var isForced) => ResumeAsync(
+                        run,
+                        name,
+                        isForced,
+                        parsed.GetValue(dryRun),
+                        cancellationToken
+                    ),
                     (_, true) => throw new CliException(ExitCodes.Usage, "--force cannot be combined with --from."),
                     (var source, _) => new ResumeFrom(run, name, source, dropped).RunAsync(
                         parsed.GetValue(confirm),

@@ -12,7 +12,14 @@ internal sealed class ResumeFrom(CommandRun run, string cluster, string source, 
     {
         var name = await SetupCommands.FindNameAsync(run, cluster, cancellationToken);
         var path = $"{SetupChange.PathOf(name)}/resume";
-        var body = JsonSerializer.Serialize(new { from = source, without, confirm = isConfirmed });
+        var body = JsonSerializer.Serialize(
+            new
+            {
+                from = source,
+                without,
+                confirm = isConfirmed,
+            }
+        );
         var planned = await run.PostAsync($"{path}?dryRun=true", body, "Comparing the servers", cancellationToken);
         var plan = planned.Read<ResumePlanView>();
         run.Print(plan.Losses);

@@ -81,6 +81,8 @@ export interface components {
             isDiskFull?: null | boolean;
             /** @description The agent cannot use the hardware watchdog that is configured. */
             isWatchdogBroken?: null | boolean;
+            /** @description The latest start or end of a pause, as a manager has given it to the agent. */
+            pause?: null | string;
         };
         /**
          * @description How an agent speaks.
@@ -455,7 +457,7 @@ export interface components {
             refusesNewConnections?: boolean;
             /** @description Its agent has found a disk without space, and no probe has succeeded since space was freed. */
             hasFullDisk?: boolean;
-            /** @description How long it has answered every probe only in part. */
+            /** @description How long it has answered every probe only in part, or with a full disk not at all. */
             stuckFor?: string;
             /** @description It has received nothing for some time, although its source has kept writing. */
             isReceiverStalled?: boolean;
@@ -595,6 +597,8 @@ export interface components {
             health: components["schemas"]["ClusterHealth"];
             /** @description Whether it is protected, and what it lacks. */
             protection: components["schemas"]["ClusterProtection"];
+            /** @description Its pause; null if it is not paused. */
+            pause: components["schemas"]["PauseNotice"] | null;
         };
         /** @description What somebody says about recoveries that they have seen. */
         CommentBody: {
@@ -722,8 +726,6 @@ export interface components {
         DemotedInstance: {
             /** @description Its address. */
             key: components["schemas"]["InstanceKey"];
-            /** @description An operator has removed it, so its agent counts toward no majority. It is still fenced if it returns. */
-            isForgotten?: boolean;
             /** @description Its server id, by which MySQL's and MariaDB's servers are still told when their address has changed; may be empty. */
             serverId?: string;
             /** @description The recovery that demoted it. */
@@ -763,6 +765,8 @@ export interface components {
             moved?: unknown[];
             /** @description It could not be fenced when it was demoted, and no probe has seen it read-only since. */
             isUnfenced?: boolean;
+            /** @description An operator has removed it, so its agent counts toward no majority. It is still fenced if it returns. */
+            isForgotten?: boolean;
             /** @description The manager's clock at the demotion; null in rows of releases that did not record it. */
             clock?: components["schemas"]["ClockMark"] | null;
             /** @description It was a candidate that lost its source in an aborted promotion. */
@@ -1380,6 +1384,8 @@ export interface components {
              * @description When it expires; null to request a new one.
              */
             certificateExpiresAt?: null | string;
+            /** @description Its server refuses the accounts, so the manager is to test them on the primary. */
+            wantsProof?: null | boolean;
         };
         /** @description The settings of a host's agent. */
         HostSettingsView: {
@@ -1391,6 +1397,10 @@ export interface components {
             usesTls: boolean;
             /** @description The accounts of the host's cluster; empty if it is in none. */
             logins: components["schemas"]["HostLogin"][];
+            /** @description The CA's certificates, which change when its operator renews them. */
+            authority: string;
+            /** @description The manager was asked to test the accounts, and the primary has accepted them. */
+            areLoginsProven?: boolean;
         };
         /** @description A host that has joined. A router is listed once for each of its clusters. */
         HostView: {
@@ -1725,6 +1735,8 @@ export interface components {
         JoinTokenBody: {
             /** @description It admits a manager instead of database hosts and routers. */
             isForManager?: null | boolean;
+            /** @description It admits only a reinstalled database host of this name, which keeps its place in its cluster. */
+            replaces?: null | string;
         };
         /** @description A join token. */
         JoinTokenView: {
@@ -1779,7 +1791,7 @@ export interface components {
         KnownEvent: {
             /** @description A hash of its schema, name and creation time, which are the same on every server. */
             id: string;
-            /** @description When it was last altered. The state applies to that version only. */
+            /** @description When it was last altered. The state does not apply to a later version. */
             altered: string;
             /** @description Null if the server shows it as disabled for replicas. */
             isEnabled: null | boolean;
@@ -1839,6 +1851,11 @@ export interface components {
             /** @description Where it ends. */
             to: components["schemas"]["BinlogCoordinates"];
         };
+        /** @description The latest log entries of a process. */
+        LogView: {
+            /** @description One entry per line, oldest first, without the secrets that Ham4Db knows. */
+            text: string;
+        };
         /** @description A persistent, valid logical replication slot of a PostgreSQL server. */
         LogicalSlot: {
             /** @description The slot's name. */
@@ -1891,6 +1908,8 @@ export interface components {
             secret: string;
             /** @description The address of the store. */
             storage: string;
+            /** @description This manager's configuration file; null unless 'ham4db init' has set the manager up. */
+            configuration: null | string;
         };
         /** @description A manager, and whether it is running. */
         ManagerStateView: {
@@ -2218,6 +2237,45 @@ export interface components {
             /** @description Its instances, each after its source. */
             instances: components["schemas"]["PastInstanceView"][];
         };
+        /** @description A request to pause a cluster, or to change the terms of its pause. */
+        PauseBody: {
+            /** @description Why, in at most 200 characters. */
+            reason?: null | string;
+            /** @description How long it is expected to last, such as 30m; 1h by default. After that it raises alerts. */
+            duration?: null | string;
+            /** @description The routers let no application through. */
+            holdApplications?: null | boolean;
+            /** @description Pause even while Ham4Db is changing the cluster. */
+            force?: null | boolean;
+        };
+        /** @description An operator has taken the cluster over, and Ham4Db changes nothing in it. */
+        PauseNotice: {
+            /** @description Who paused it. */
+            by: string;
+            /** @description Why; may be empty. */
+            reason: string;
+            /**
+             * Format: date-time
+             * @description When (UTC).
+             */
+            at: string;
+            /**
+             * Format: date-time
+             * @description When the operator expected to resume it (UTC). The pause does not end then.
+             */
+            until: string;
+            /** @description That time has passed, so alerts are raised again. */
+            isOverdue: boolean;
+            /** @description The routers let no application through. */
+            holdsApplications: boolean;
+        };
+        /** @description A pause that has begun. */
+        PauseView: {
+            /** @description The pause. */
+            pause: components["schemas"]["PauseNotice"];
+            /** @description Why some agents lack it. They get it when they return. */
+            warnings: string[];
+        };
         /** @description The zones, sites and permanent rules of a cluster's servers. Only an operator changes it. It does not name the active site, which is always the primary's, so a change of the primary is all that a change of the site needs. */
         Placement: {
             /** @description Only replicas outside the primary's zone acknowledge its commits. */
@@ -2390,8 +2448,6 @@ export interface components {
         RebuildRecord: {
             /** @description Unique ID. */
             uid: string;
-            /** @description The last of a MariaDB server's own transactions that its copy lacks; empty for none. */
-            ownToFetch?: string;
             /** @description What was requested, with the donor that was chosen. */
             request: components["schemas"]["RebuildRequest"];
             /** @description The primary when it was planned. */
@@ -2423,6 +2479,8 @@ export interface components {
             isCascade?: boolean;
             /** @description The position that the server has to reach; null until it replicates. */
             goal?: null | string;
+            /** @description The last of a MariaDB server's own transactions that its copy lacks; empty for none. */
+            ownToFetch?: string;
             /** @description Everything that only this server had is known to be exported. */
             isSaved?: boolean;
             /** @description The agent may have been told to replace the data. */
@@ -2507,10 +2565,10 @@ export interface components {
             semiSyncWaitCount?: null | number;
             /** @description The timeout and wait point that the primary gets before it accepts writes; null leaves its own. */
             semiSyncSafety?: components["schemas"]["SemiSyncSafety"] | null;
-            /** @description The standbys that are added to the new primary's own synchronous_standby_names if it lacks them. */
-            listedStandbys?: string[];
             /** @description The synchronous_standby_names that the placement requires on the new primary; null if it has no say. */
             standbyNames?: null | string;
+            /** @description The standbys that are added to the new primary's own synchronous_standby_names if it lacks them. */
+            listedStandbys?: string[];
             /** @description The site to which the primary moves; null if it stays at its own. */
             site?: null | string;
             /** @description Whether the new primary's commits would be acknowledged; null if they would not wait for replicas. */
@@ -2825,6 +2883,40 @@ export interface components {
             /** @description The server whose turn it is. */
             instance: components["schemas"]["InstanceKey"];
         };
+        /** @description A request to end a pause. */
+        ResumeBody: {
+            /** @description End it although something has diverged, which Ham4Db then treats as a failure. */
+            force?: null | boolean;
+        };
+        /** @description A request to end a pause with the data of one host. */
+        ResumeFromBody: {
+            /** @description That host. */
+            from?: null | string;
+            /** @description Hosts that are gone for good, and are removed. */
+            without?: null | string[];
+            /** @description The data of the other hosts may be replaced. */
+            confirm?: null | boolean;
+        };
+        /** @description What it would mean to end a pause with the data of one host. */
+        ResumePlanView: {
+            /** @description What each other host loses. */
+            losses: string[];
+            /** @description The steps. */
+            steps: string[];
+            /** @description What the operator should know. */
+            notes: string[];
+            /** @description Why it cannot start. */
+            refusals: string[];
+            /** @description False if an earlier request is only continued. */
+            needsConfirmation: boolean;
+        };
+        /** @description The end of a pause. */
+        ResumeView: {
+            /** @description The cluster was paused. */
+            wasPaused: boolean;
+            /** @description What has diverged during the pause. */
+            divergence: string[];
+        };
         /** @description A role that somebody has. */
         RoleGrant: {
             /** @description The role. */
@@ -2987,6 +3079,15 @@ export interface components {
             /** @description No commit waits for it. */
             neverAcknowledge?: boolean;
         };
+        /** @description A chosen setting. */
+        ServerSettingView: {
+            /** @description Its name. */
+            name: string;
+            /** @description Its value, as it was given. */
+            value: string;
+            /** @description The hosts whose servers still run with another value. */
+            awaitsRestartOn: string[];
+        };
         /** @description A change of the settings of a cluster's servers. */
         ServerSettingsBody: {
             /** @description The new values by name. */
@@ -3008,15 +3109,6 @@ export interface components {
             accessRules: string[];
             /** @description The hosts that have missed a change. The next change updates them. */
             outdated: string[];
-        };
-        /** @description A chosen setting. */
-        ServerSettingView: {
-            /** @description Its name. */
-            name: string;
-            /** @description Its value, as it was given. */
-            value: string;
-            /** @description The hosts whose servers still run with another value. */
-            awaitsRestartOn: string[];
         };
         /**
          * @description What the words of a server about itself come to.

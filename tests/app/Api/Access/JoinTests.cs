@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 
 namespace Ham4Db.Functions.Tests.Api.Access;
@@ -143,7 +144,7 @@ public sealed class JoinTests : IAsyncLifetime
     {
         var earlier = await RequestTokenAsync("{}");
 
-        await _host.SendAsync(HttpMethod.Delete, "/api/v2/join-tokens", null, Admin);
+        await _host.SendAsync(HttpMethod.Delete, "/api/v2/join-tokens", Admin);
 
         Assert.Contains("was revoked", (await JoinAsync(earlier)).Text, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.OK, (await JoinAsync(await RequestTokenAsync("{}"))).Status);
@@ -155,7 +156,13 @@ public sealed class JoinTests : IAsyncLifetime
         await JoinAsync(Token());
         await _host.Store.Setups.ChangeAsync(
             "shop",
-            _ => new() { Name = "shop", Hosts = [Own], Run = new() },
+            _ =>
+                new()
+                {
+                    Name = "shop",
+                    Hosts = [Own],
+                    Run = new() { Uid = "1", Action = SetupAction.Create },
+                },
             ApiHost.Cancellation
         );
         var replacing = await RequestTokenAsync($$"""{"replaces":"{{Own}}"}""");

@@ -158,7 +158,10 @@ internal sealed class HostEndpoints(
         var isForManager = body.IsForManager == true;
         var replaced = body.Replaces is null ? "" : FindReplaced(body.Replaces, isForManager);
         var (token, expiresAt) = admission.NewToken(isForManager, replaced);
-        var admitted = isForManager ? "managers" : replaced.Length > 0 ? $"a replacement of {replaced}" : "hosts and routers";
+        var admitted =
+            isForManager ? "managers"
+            : replaced.Length > 0 ? $"a replacement of {replaced}"
+            : "hosts and routers";
         await audit.WriteAsync(
             "join-token",
             "",
@@ -171,9 +174,12 @@ internal sealed class HostEndpoints(
     }
 
     private string FindReplaced(string given, bool isForManager) =>
-        !isForManager && options.Stored.FindHost(options.Stored.NameOf(given)) is { IsManager: false, RemovedAt: null } host
+        !isForManager
+        && options.Stored.FindHost(options.Stored.NameOf(given)) is { IsManager: false, RemovedAt: null } host
             ? host.Name
-            : throw OperationException.Invalid("Only a database host that has joined needs a token for its replacement.");
+            : throw OperationException.Invalid(
+                "Only a database host that has joined needs a token for its replacement."
+            );
 
     private async Task<IResult> RevokeTokensAsync(HttpContext context, CancellationToken cancellationToken)
     {
@@ -211,7 +217,8 @@ internal sealed class HostEndpoints(
             [.. LoginsOf(host, ClusterAccounts.Decrypt(cluster?.Accounts, secret)), .. spare],
             enrollment.Authority.Pem,
             body.WantsProof == true
-                && await members.ProbeAsync(cluster?.Hosts ?? [], cancellationToken) is { Primary.IsLastCheckValid: true }
+                && await members.ProbeAsync(cluster?.Hosts ?? [], cancellationToken)
+                    is { Primary.IsLastCheckValid: true }
         );
         return TypedResults.Json(view, V2Json.Options);
     }

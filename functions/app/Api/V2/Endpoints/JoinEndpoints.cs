@@ -91,7 +91,12 @@ internal sealed class JoinEndpoints(
         await hosts.JoinManagerAsync(body.Token, body.Name, ManagerCertificate.UrlOf(options).Port, cancellationToken);
         await AuditAsync(context, $"The manager {body.Name} has received the CA's key.");
         return TypedResults.Json(
-            new ManagerSecretsView(enrollment.Authority.KeyPem, enrollment.Authority.Secret, options.Storage, await ReadConfigurationAsync(cancellationToken)),
+            new ManagerSecretsView(
+                enrollment.Authority.KeyPem,
+                enrollment.Authority.Secret,
+                options.Storage,
+                await ReadConfigurationAsync(cancellationToken)
+            ),
             V2Json.Options
         );
     }

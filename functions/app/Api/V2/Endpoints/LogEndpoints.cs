@@ -28,7 +28,9 @@ internal sealed class LogEndpoints(
 
     public void Map(RouteGroupBuilder group)
     {
-        group.MapGet("/logs/manager", ReadOwn).Named("GetManagerLog", "This manager's latest log entries since its start.");
+        group
+            .MapGet("/logs/manager", ReadOwn)
+            .Named("GetManagerLog", "This manager's latest log entries since its start.");
         group
             .MapGet("/logs/agents/{agent}", ReadAgentAsync)
             .Named("GetAgentLog", "An agent's latest log entries since its start.");
@@ -37,7 +39,8 @@ internal sealed class LogEndpoints(
     private JsonHttpResult<LogView> ReadOwn() =>
         TypedResults.Json(
             new LogView(
-                own?.Read(ListSecrets()) ?? throw OperationException.NotFound("The Functions host keeps this manager's log.")
+                own?.Read(ListSecrets())
+                    ?? throw OperationException.NotFound("The Functions host keeps this manager's log.")
             ),
             V2Json.Options
         );
@@ -73,7 +76,9 @@ internal sealed class LogEndpoints(
             .Stored.Clusters.SelectMany(cluster => new[] { cluster.Accounts, cluster.SpareAccounts })
             .Select(encrypted => ClusterAccounts.Decrypt(encrypted, authority.Secrets))
             .OfType<ClusterAccounts>()
-            .SelectMany(accounts => new[] { accounts.ManagerPassword, accounts.AgentPassword, accounts.ReplicaPassword });
+            .SelectMany(accounts =>
+                new[] { accounts.ManagerPassword, accounts.AgentPassword, accounts.ReplicaPassword }
+            );
         return [.. Secrets.Of(options), .. passwords, authority.Secret, authority.Secrets.AdminToken];
     }
 }

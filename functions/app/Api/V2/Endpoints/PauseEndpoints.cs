@@ -36,7 +36,12 @@ internal sealed class PauseEndpoints(
             .Named(
                 "ResumeCluster",
                 "Ends a pause if nothing has diverged. dryRun only compares the servers.",
-                new() { Body = typeof(ResumeBody), IsBodyOptional = true, Query = [DryRun.Query] }
+                new()
+                {
+                    Body = typeof(ResumeBody),
+                    IsBodyOptional = true,
+                    Query = [DryRun.Query],
+                }
             );
         group
             .MapPost("/setups/{name}/resume", ResumeFromAsync)
@@ -68,7 +73,12 @@ internal sealed class PauseEndpoints(
         CancellationToken cancellationToken
     )
     {
-        var body = await V2Body.ReadAsync(context.Request, """{"reason":"restore"}""", new PauseBody(), cancellationToken);
+        var body = await V2Body.ReadAsync(
+            context.Request,
+            """{"reason":"restore"}""",
+            new PauseBody(),
+            cancellationToken
+        );
         var reason = (body.Reason ?? "").Trim();
         if (reason.Length > LongestReason)
         {
@@ -125,7 +135,12 @@ internal sealed class PauseEndpoints(
                 : await ContinueAsync(name, running, context.Caller());
         }
 
-        var plan = await planner.PlanAsync(name, source, [.. (body.Without ?? []).Select(settings.NameOf)], cancellationToken);
+        var plan = await planner.PlanAsync(
+            name,
+            source,
+            [.. (body.Without ?? []).Select(settings.NameOf)],
+            cancellationToken
+        );
         var view = Show(plan);
         if (isDryRun)
         {
@@ -135,7 +150,10 @@ internal sealed class PauseEndpoints(
         if (view.Refusals.Count > 0 || (view.NeedsConfirmation && body.Confirm != true))
         {
             throw OperationException.Refused(
-                string.Join('\n', view.Refusals.Count > 0 ? view.Refusals : [.. view.Losses, "Set confirm to accept that."])
+                string.Join(
+                    '\n',
+                    view.Refusals.Count > 0 ? view.Refusals : [.. view.Losses, "Set confirm to accept that."]
+                )
             );
         }
 

@@ -107,6 +107,7 @@ public sealed class PrimaryLock(
         }
 
         await terms.PersistAsync(ticket.ClusterId, state, servers, running);
-        return terms.EpochOf(ticket.ClusterId) <= ticket.Epoch && (state.ActiveRecovery?.Plan is not null || !agents.IsPaused(servers));
+        return terms.EpochOf(ticket.ClusterId) <= ticket.Epoch
+            && (state.ActiveRecovery?.Plan is not null || !agents.IsPaused(servers));
     }
 }
