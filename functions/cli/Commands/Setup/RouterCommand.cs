@@ -100,13 +100,17 @@ internal static class RouterCommand
         var (name, port) = (clusters[0].Name, clusters[0].Port);
         ports.EnsureFree(name, port);
         await SystemSetup.WriteAsync(HAProxyConfiguration.CertificateFile, certificate, SystemSetup.Private);
-        await SystemSetup.WriteAsync(HAProxyConfiguration.AuthorityFile, client.Authority, SystemSetup.ForAll);
+        var hasNewAuthority = await SystemSetup.WriteAsync(
+            HAProxyConfiguration.AuthorityFile,
+            client.Authority,
+            SystemSetup.ForAll
+        );
         await SystemSetup.WriteAsync(HAProxyConfiguration.ScriptFile, HAProxyConfiguration.Script, SystemSetup.ForAll);
         var merged = HAProxyConfiguration.Merge(before, clusters, host);
         var mode = OperatingSystem.IsWindows() ? default : File.GetUnixFileMode(HAProxyConfiguration.MainFile);
         try
         {
-            await LoadAsync(merged, mode, isForced: !listening.Contains(port));
+            await LoadAsync(merged, mode, isForced: hasNewAuthority || !listening.Contains(port));
             await client.SendAsync("join/router", request, cancellationToken);
         }
         catch (JoinException) when (merged != before)
