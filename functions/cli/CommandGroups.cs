@@ -35,8 +35,6 @@ internal static class CommandGroups
         "replica",
         "rebuild",
         "rolling-restart",
-        "pause",
-        "resume",
         "relocate",
         "downtime",
         "up",
