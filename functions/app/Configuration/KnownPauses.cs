@@ -8,6 +8,11 @@ internal sealed class KnownPauses
     private readonly ConcurrentDictionary<InstanceKey, ClusterPause> _latest = new();
     private TaskCompletionSource _changed = NewSignal();
 
+    public KnownPauses() => First = _changed.Task;
+
+    /// <summary>Completes when an agent first shows one.</summary>
+    public Task First { get; }
+
     /// <summary>No agent has ever shown one.</summary>
     public bool IsEmpty => _latest.IsEmpty;
 

@@ -23,6 +23,7 @@ internal sealed partial class PausedStore(
     private static readonly TimeSpan TimeToHear = TimeSpan.FromSeconds(12);
 
     private readonly SemaphoreSlim _turn = new(1);
+    private volatile bool _isStopped;
 
     private List<InstanceKey> Servers
     {
@@ -76,6 +77,23 @@ internal sealed partial class PausedStore(
         }
     }
 
+    // Most managers never see a pause, so nothing runs before the first.
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (store.Shared is { } shared)
+        {
+            _ = StartAfterAsync(shared.IsKept ? Task.CompletedTask : options.Pauses.First);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public override Task StopAsync(CancellationToken cancellationToken)
+    {
+        _isStopped = true;
+        return base.StopAsync(cancellationToken);
+    }
+
     public override void Dispose()
     {
         base.Dispose();
@@ -84,25 +102,15 @@ internal sealed partial class PausedStore(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (store.Shared is not { } shared)
-        {
-            return;
-        }
-
-        var changed = options.Pauses.Changed;
-        if (shared.IsKept)
+        if (store.Shared!.IsKept)
         {
             await agents.RefreshAsync(stoppingToken);
             await Task.Delay(TimeToHear, time, stoppingToken);
         }
-        else if (options.Pauses.IsEmpty)
-        {
-            await changed.WaitAsync(stoppingToken);
-        }
 
         while (true)
         {
-            changed = options.Pauses.Changed;
+            var changed = options.Pauses.Changed;
             await (await TryFollowAsync() ? changed.WaitAsync(stoppingToken) : Task.Delay(Retry, time, stoppingToken));
         }
     }
@@ -115,6 +123,12 @@ internal sealed partial class PausedStore(
         Message = "The store of a paused cluster is not kept yet: {Problem}"
     )]
     private static partial void LogFailed(ILogger logger, string problem);
+
+    private async Task StartAfterAsync(Task pause)
+    {
+        await pause;
+        await (_isStopped ? Task.CompletedTask : base.StartAsync(CancellationToken.None));
+    }
 
     private async Task<bool> TryFollowAsync()
     {
