@@ -11,6 +11,8 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     /// <summary>The problem that is reported during <see cref="KeepAsync"/>.</summary>
     public const string KeptReason = "The cluster that holds the store is paused.";
 
+    private const long Never = long.MinValue;
+
     /// <summary>After so long without an answer the copy is used. A store whose own primary is replaced may take no longer.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
@@ -36,6 +38,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     private volatile bool _isKept;
     private volatile bool _wasKept;
     private long _answeredAt;
+    private long _unwritableSince = Never;
     private long _generation;
     private long _position;
     private int _absences;
@@ -321,13 +324,14 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
             {
                 await change(_shared!);
                 Volatile.Write(ref _answeredAt, _time.GetTimestamp());
+                Volatile.Write(ref _unwritableSince, Never);
                 _copy.Note(table, writes);
                 return;
             }
             catch (StoreUnavailableException exception)
             {
                 // Whether it was written is not known, and only who asked can find out.
-                await TryDetachAsync(exception);
+                await TryDetachAsync(exception, NoteFailedWrite());
                 throw;
             }
         }
@@ -352,13 +356,19 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         await ChangeAsync(table, writes, change, ct);
     }
 
-    private async Task<bool> TryDetachAsync(StoreUnavailableException exception)
+    /// <returns>Whether writes keep failing. A primary whose commits wait for its replicas still answers reads.</returns>
+    private bool NoteFailedWrite() =>
+        Interlocked.CompareExchange(ref _unwritableSince, _time.GetTimestamp(), Never) is not Never and var since
+        && _time.GetElapsedTime(since) >= Patience;
+
+    private async Task<bool> TryDetachAsync(StoreUnavailableException exception, bool isUnwritable = false)
     {
         if (_detached is not null)
         {
             return true;
         }
-        var mayBeSlow = !exception.IsRefused && _time.GetElapsedTime(Volatile.Read(ref _answeredAt)) < Patience;
+        var mayBeSlow =
+            !exception.IsRefused && !isUnwritable && _time.GetElapsedTime(Volatile.Read(ref _answeredAt)) < Patience;
         if (!_copy.IsWhole || mayBeSlow)
         {
             return false;
@@ -510,6 +520,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
             await _changes.MergeAsync(shared, _stop.Token);
             await (_wasKept ? _kept.EndAsync(_stop.Token) : Task.CompletedTask);
             _wasKept = false;
+            Volatile.Write(ref _unwritableSince, Never);
             _copy.BeginAnew();
             Volatile.Write(ref _answeredAt, _time.GetTimestamp());
             Interlocked.Increment(ref _generation);

@@ -175,6 +175,23 @@ public sealed class DetachedTests : IAsyncLifetime
         Assert.NotNull(store.Detached);
     }
 
+    [Fact]
+    public async Task Reads_do_not_hide_that_the_store_commits_nothing()
+    {
+        var link = new InterruptedStore(_shared);
+        await using var store = Open(link, "copy");
+        await UntilAsync("a whole round was copied", () => Task.FromResult(link.Rounds >= 2));
+        link.FailsWrites = true;
+
+        await UntilAsync("the copy takes the write", async () =>
+        {
+            await ReadAsync(store, "decisions", "a");
+            return await Record.ExceptionAsync(() => WriteAsync(store, "decisions", "a", "{}")) is null;
+        });
+
+        Assert.Null(await ReadAsync(_shared, "decisions", "a"));
+    }
+
     private DetachableTableStore Open(InterruptedStore link, string copy) =>
         new(
             () => link.IsDown ? throw new StoreUnavailableException("The store is down.") : link,

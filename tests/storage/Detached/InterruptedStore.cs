@@ -7,6 +7,9 @@ internal sealed class InterruptedStore(SqliteTableStore store) : ITableStore, IC
 {
     public bool IsDown { get; set; }
 
+    /// <summary>It answers reads, but no write succeeds.</summary>
+    public bool FailsWrites { get; set; }
+
     /// <summary>How often it was asked for its changes: once for each round of a copy.</summary>
     public int Rounds { get; private set; }
 
@@ -31,11 +34,11 @@ internal sealed class InterruptedStore(SqliteTableStore store) : ITableStore, IC
     }
 
     public Task<string> WriteAsync(string table, RowWrite write, CancellationToken ct) =>
-        Reached().WriteAsync(table, write, ct);
+        Writable().WriteAsync(table, write, ct);
 
     // Like the SQL store, it sends nothing for an empty batch.
     public Task WriteBatchAsync(string table, IReadOnlyList<RowWrite> writes, CancellationToken ct) =>
-        writes.Count == 0 ? Task.CompletedTask : Reached().WriteBatchAsync(table, writes, ct);
+        writes.Count == 0 ? Task.CompletedTask : Writable().WriteBatchAsync(table, writes, ct);
 
     public ValueTask<long> GetPositionAsync(CancellationToken ct)
     {
@@ -54,4 +57,7 @@ internal sealed class InterruptedStore(SqliteTableStore store) : ITableStore, IC
     }
 
     private SqliteTableStore Reached() => IsDown ? throw new StoreUnavailableException("The store is down.") : store;
+
+    private SqliteTableStore Writable() =>
+        FailsWrites ? throw new StoreUnavailableException("The store did not acknowledge a write.") : Reached();
 }
