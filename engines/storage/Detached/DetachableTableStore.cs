@@ -11,6 +11,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     /// <summary>The problem that is reported during <see cref="KeepAsync"/>.</summary>
     public const string KeptReason = "The cluster that holds the store is paused.";
 
+    private const string TrialTable = "trialwrite";
     private const long Never = long.MinValue;
 
     /// <summary>After so long without an answer the copy is used. A store whose own primary is replaced may take no longer.</summary>
@@ -37,6 +38,7 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     private volatile StoreNotice? _detached;
     private volatile bool _isKept;
     private volatile bool _wasKept;
+    private volatile bool _needsTrialWrite;
     private long _answeredAt;
     private long _unwritableSince = Never;
     private long _generation;
@@ -367,12 +369,12 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
         {
             return true;
         }
-        var mayBeSlow =
-            !exception.IsRefused && !isUnwritable && _time.GetElapsedTime(Volatile.Read(ref _answeredAt)) < Patience;
-        if (!_copy.IsWhole || mayBeSlow)
+        var answers = !exception.IsRefused && _time.GetElapsedTime(Volatile.Read(ref _answeredAt)) < Patience;
+        if (!_copy.IsWhole || (answers && !isUnwritable))
         {
             return false;
         }
+        _needsTrialWrite = answers;
         await DetachAsync(exception.Message);
         return true;
     }
@@ -513,6 +515,18 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
     {
         var shared = _shared ??= await Task.Run(_open);
         await ((IChangeFeed)shared).GetPositionAsync(_stop.Token);
+
+        // That answer proves nothing about a store that was left although it answered.
+        if (_needsTrialWrite)
+        {
+            await shared.WriteAsync(
+                TrialTable,
+                RowWrite.Of(WriteKind.Upsert, TrialTable, TrialTable, _time.GetUtcNow()),
+                _stop.Token
+            );
+            _needsTrialWrite = false;
+        }
+
         await _gate.WaitAsync(_stop.Token);
         try
         {

@@ -183,13 +183,18 @@ public sealed class DetachedTests : IAsyncLifetime
         await UntilAsync("a whole round was copied", () => Task.FromResult(link.Rounds >= 2));
         link.FailsWrites = true;
 
-        await UntilAsync("the copy takes the write", async () =>
+        await UntilAsync("the copy is used", async () =>
         {
             await ReadAsync(store, "decisions", "a");
-            return await Record.ExceptionAsync(() => WriteAsync(store, "decisions", "a", "{}")) is null;
+            await Record.ExceptionAsync(() => WriteAsync(store, "decisions", "a", "{}"));
+            return store.Detached is not null;
         });
+        var failed = link.FailedWrites;
+        await UntilAsync("it has tried to return", () => Task.FromResult(link.FailedWrites > failed));
+        Assert.Single(_notices);
 
-        Assert.Null(await ReadAsync(_shared, "decisions", "a"));
+        link.FailsWrites = false;
+        await UntilAsync("it is back", () => Task.FromResult(store.Detached is null));
     }
 
     private DetachableTableStore Open(InterruptedStore link, string copy) =>

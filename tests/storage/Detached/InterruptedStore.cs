@@ -10,6 +10,8 @@ internal sealed class InterruptedStore(SqliteTableStore store) : ITableStore, IC
     /// <summary>It answers reads, but no write succeeds.</summary>
     public bool FailsWrites { get; set; }
 
+    public int FailedWrites { get; private set; }
+
     /// <summary>How often it was asked for its changes: once for each round of a copy.</summary>
     public int Rounds { get; private set; }
 
@@ -58,6 +60,9 @@ internal sealed class InterruptedStore(SqliteTableStore store) : ITableStore, IC
 
     private SqliteTableStore Reached() => IsDown ? throw new StoreUnavailableException("The store is down.") : store;
 
-    private SqliteTableStore Writable() =>
-        FailsWrites ? throw new StoreUnavailableException("The store did not acknowledge a write.") : Reached();
+    private SqliteTableStore Writable()
+    {
+        FailedWrites += FailsWrites ? 1 : 0;
+        return FailsWrites ? throw new StoreUnavailableException("The store did not acknowledge a write.") : Reached();
+    }
 }
