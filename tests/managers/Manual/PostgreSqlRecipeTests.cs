@@ -51,7 +51,10 @@ public sealed class PostgreSqlRecipeTests : IDisposable
         await host.ExpectAsync("order", "db2");
 
         // A primary that fails before the first probe of its new timeline rejoins only with 'ham4db rebuild'.
-        await host.UntilAsync("ham4db topology shop", "… db2:5432 (db2) primary rw ok …");
+        await host.UntilAsync(
+            """ham4db topology shop --json | grep -oE '"executedGtidSet": ?"([^"]*,)?2:' | wc -l""",
+            "3"
+        );
         topology.Nodes[1].Kill();
         await host.UntilAsync("ham4db status", "… db2:5432 -> …, succeeded…");
         await host.UntilAsync("order", "db…");
