@@ -76,9 +76,31 @@ internal sealed record Postmaster(DatabaseProcess Process, long? StartedUnixSeco
         {
             return File.ReadLines($"/proc/{pid}/cwd/postmaster.pid").FirstOrDefault() == lines[0];
         }
+        catch (UnauthorizedAccessException)
+        {
+            return IsOwnServer(pid);
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    // Debian runs a server with the group of its data directory, and Linux hides the directory of a process in another group.
+    private static bool IsOwnServer(int pid)
+    {
+        try
+        {
+            return File.ReadAllText($"/proc/{pid}/comm").Trim() is "postgres" or "postmaster" or "gaussdb"
+                && UsersOf($"{pid}") == UsersOf("self");
+        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return false;
         }
     }
+
+    private static string? UsersOf(string process) =>
+        File.ReadLines($"/proc/{process}/status")
+            .FirstOrDefault(line => line.StartsWith("Uid:", StringComparison.Ordinal));
 }
