@@ -35,7 +35,7 @@ internal class StateStore
         _drill = Path.Combine(folder, "drill.json");
         _pause = Path.Combine(folder, "pause.json");
         _test = Path.Combine(folder, ".write-test");
-        _reserved = [_state, _lease, _term, _drill];
+        _reserved = [_state, _lease, _term, _drill, _pause];
         _reserve = new(folder, _reserved.Length);
         if (!Directory.Exists(folder))
         {

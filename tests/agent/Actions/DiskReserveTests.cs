@@ -7,7 +7,7 @@ namespace Ham4Db.Agent.Tests.Actions;
 public sealed class DiskReserveTests
 {
     [Fact]
-    public async Task The_fence_the_term_and_the_lease_survive_a_restart_on_a_full_disk()
+    public async Task The_fence_the_term_the_lease_and_the_pause_survive_a_restart_on_a_full_disk()
     {
         await using var disk = await SmallDisk.CreateAsync(1, TestContext.Current.CancellationToken);
         var store = new StateStore(disk.Folder);
@@ -23,12 +23,15 @@ public sealed class DiskReserveTests
             store.SaveTerm(new("shop", epoch, 1, new byte[epoch * 500]));
             disk.Fill();
             store.SaveLease(new([]) { WriterPid = (int)epoch });
+            disk.Fill();
+            store.SavePause(new((long)epoch, IsActive: true, "restore"));
 
             var restarted = new StateStore(disk.Folder);
             Assert.False(restarted.TryWrite());
             Assert.Equal(state, restarted.LoadState());
             Assert.Equal(epoch, restarted.LoadTerm().Epoch);
             Assert.Equal((int)epoch, restarted.LoadLease().WriterPid);
+            Assert.Equal((long)epoch, restarted.LoadPause().Serial);
         }
     }
 }
