@@ -44,7 +44,10 @@ internal static class CommandGroups
 
     private static readonly (string Title, string[] Names)[] Groups =
     [
-        ("Set up", ["init", "token", "create", "protect", "router", "set", "join", "hosts", "rotate-passwords"]),
+        (
+            "Set up",
+            ["init", "token", "create", "protect", "router", "set", "join", "hosts", "rotate-passwords", "rotate-keys"]
+        ),
         (
             "Inspect",
             [

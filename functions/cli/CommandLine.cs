@@ -160,6 +160,7 @@ internal static class CommandLine
             .. PauseCommands.Create(environment),
             .. SetupCommands.Create(environment),
             .. HostCommands.Create(environment),
+            RotateKeysCommand.Create(environment),
             .. ProblemsCommand.Create(environment),
             .. TagCommands.Create(environment),
             .. RebuildCommands.Create(environment),

@@ -69,6 +69,34 @@ internal sealed partial class Shop(Lab lab) : IDisposable
         Assert.EndsWith("Protected.", last, StringComparison.Ordinal);
     }
 
+    /// <summary>Runs blocks of the manual on those of their hosts that exist.</summary>
+    /// <param name="page">The page.</param>
+    /// <param name="labels">The labels of its blocks.</param>
+    /// <param name="adapt">Changes each prompt and command.</param>
+    /// <returns>What the last command has printed.</returns>
+    public async Task<string> FollowAsync(string page, string[] labels, Func<string, string>? adapt = null)
+    {
+        adapt ??= text => text;
+        var lines = Manual.CommandsOf(page, labels).ToList();
+        Assert.NotEmpty(lines);
+        var last = "";
+        foreach (var (prompt, command) in lines)
+        {
+            List<string> hosts = prompt switch
+            {
+                "db*" => Servers,
+                "m*" => [.. lab.Hosts.Where(host => host[0] == 'm')],
+                _ => [adapt(prompt)],
+            };
+            foreach (var host in hosts.Intersect(lab.Hosts))
+            {
+                last = await RunAsync(host, adapt(command));
+            }
+        }
+
+        return last;
+    }
+
     /// <summary>Each row is the time at which its insert began, and is printed once it is acknowledged.</summary>
     /// <param name="addresses">Where it tries to write; the router if there are none.</param>
     public async Task StartWritingAsync(params string[] addresses)
@@ -116,6 +144,12 @@ internal sealed partial class Shop(Lab lab) : IDisposable
             "m1",
             $"status=$(ham4db status); echo \"$status\"; grep -q '{Servers.Count} instances: all healthy' <<<$status; grep -q 'Protected: 1 of 1' <<<$status"
         );
+        await AssertCompleteAsync(name, began);
+    }
+
+    /// <summary>Waits until every server has every acknowledged row, and says how long writes have stopped since a time.</summary>
+    public async Task AssertCompleteAsync(string name, DateTimeOffset began)
+    {
         var acknowledged = await ReadAcknowledgedAsync();
         acknowledged.RemoveAll(id => _discarded.Exists(range => id >= range.From && id <= range.To));
         foreach (var server in Servers)

@@ -107,6 +107,84 @@ public sealed class TrustTests(Supplies supplies)
         await AssertReportAsync(lab, shop);
     }
 
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task The_token_and_the_keys_are_replaced_and_the_old_ones_open_nothing(string engine)
+    {
+        const string KeepOld = "cp -a /etc/ham4db /srv/old; cp /var/lib/ham4db/manager.pem /srv/old";
+        const string OldToken =
+            "curl -sk -o /dev/null -w '%{http_code}' -H \"Authorization: Bearer $(grep -oP '\"Token\": \"\\K\\w+' /srv/old/client.json)\"";
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { WaitsForever = true };
+        await lab.AddAsync(["m1", "m2", "lb1", .. shop.Servers]);
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+        await lab.RunAsync("m1", KeepOld);
+        await AssertCloneIsNoticedAsync(lab, shop);
+        Assert.Equal("200", await lab.RunAsync("m1", $"{OldToken} https://m2:3000/api/v2/hosts"));
+
+        await shop.SurviveAsync("token", () => shop.FollowAsync("lost-hosts.md", ["token"]));
+        Assert.Equal("401", await lab.RunAsync("m1", $"{OldToken} https://m1:3000/api/v2/hosts"));
+        Assert.Equal("401", await lab.RunAsync("m1", $"{OldToken} https://m2:3000/api/v2/hosts"));
+        Assert.Contains("accepted", await AskRouterAsync(lab), StringComparison.Ordinal);
+
+        await shop.SurviveAsync("new keys on one manager", () => SwitchOneManagerAsync(lab, shop));
+        await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+        await shop.SurviveAsync("keys", () => shop.FollowAsync("lost-hosts.md", ["keys"]));
+        await lab.RunAsync(
+            "m1",
+            "cd /etc/ham4db/authority; cp ca.pem secret /srv; ! cmp -s secret /srv/old/authority/secret"
+        );
+        await lab.RunAsync("m2", "cd /etc/ham4db/authority; cmp secret /srv/secret; [ ! -e next.json ]");
+        foreach (var server in shop.Servers)
+        {
+            await lab.UntilAsync(
+                server,
+                "cd /etc/ham4db/host; cmp ca.pem /srv/ca.pem; openssl verify -CAfile ca.pem host.pem; [ ! -e reload ]"
+            );
+            await lab.RunAsync(server, "[ $(grep -c BEGIN /etc/ham4db/host/ca.pem) = 1 ]");
+        }
+
+        Assert.DoesNotContain("accepted", await AskRouterAsync(lab), StringComparison.Ordinal);
+        await shop.SurviveAsync("passwords", () => shop.RunAsync("m2", "ham4db rotate-passwords shop"));
+        await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
+    private static async Task SwitchOneManagerAsync(Lab lab, Shop shop)
+    {
+        await lab.QueryAsync(
+            "db1",
+            lab.IsPostgreSql
+                ? "ALTER ROLE ham4db_store PASSWORD 'other'"
+                : "ALTER USER ham4db_store IDENTIFIED BY 'other'"
+        );
+        await lab.RunAsync(
+            "m1",
+            "sed -i 's/ham4db_store:[^@]*@/ham4db_store:other@/' /etc/ham4db/ham4db.env; systemctl restart ham4db"
+        );
+        foreach (var (host, command) in Manual.CommandsOf("lost-hosts.md", "keys").TakeWhile(line => line.Host != "m*"))
+        {
+            await shop.RunAsync(host, command);
+        }
+
+        Assert.Contains("switch", await lab.RefusedAsync("m1", "ham4db rotate-keys finish"), StringComparison.Ordinal);
+        await shop.RunAsync("m1", "ham4db rotate-keys switch");
+    }
+
+    private static async Task AssertCloneIsNoticedAsync(Lab lab, Shop shop)
+    {
+        await lab.AddAsync(["m3"]);
+        await lab.RunAsync("m3", "cp -a /srv/old/. /etc/ham4db");
+        var join = shop.WithTokens("ham4db join m1:3000 --token MANAGER-TOKEN");
+        Assert.Contains("--address m3", await lab.RefusedAsync("m3", join), StringComparison.Ordinal);
+        await lab.RunAsync("m3", $"{join} --address m3");
+    }
+
+    private static Task<string> AskRouterAsync(Lab lab) =>
+        lab.RunAsync(
+            "m1",
+            "echo 'show info' | timeout 5 openssl s_client -quiet -connect lb1:9999 -cert /srv/old/manager.pem 2>&1 | sed 's/^Name: HAProxy/accepted/'"
+        );
+
     private static async Task JoinAllAsync(Shop shop, string arguments)
     {
         foreach (var server in shop.Servers)

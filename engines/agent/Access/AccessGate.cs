@@ -18,7 +18,7 @@ internal sealed class AccessGate(AgentOptions options, AgentPorts ports, Contact
 {
     private const string Scheme = "Bearer ";
     private static readonly object CheckedCertificate = new();
-    private readonly ClientCertificateCheck _certificates = new(options.Access);
+    private readonly ClientCertificateCheck _certificates = new(options);
     private readonly byte[] _token = SHA256.HashData(Encoding.UTF8.GetBytes(options.Access.Token));
     private readonly HashSet<IPAddress> _originalAddresses =
     [

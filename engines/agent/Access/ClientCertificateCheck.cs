@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Engines.Shared.Tls;
 
 namespace Ham4Db.Agent.Access;
 
@@ -9,12 +10,16 @@ internal sealed class ClientCertificateCheck
     private readonly X509Certificate2Collection _authorities = [];
     private readonly AccessOptions _options;
 
-    public ClientCertificateCheck(AccessOptions options)
+    // On a joined host, only the managers' own CA counts, and no other below the same root.
+    private readonly string? _issuers;
+
+    public ClientCertificateCheck(AgentOptions options)
     {
-        _options = options;
-        if (options.ClientAuthorityFile.Length > 0)
+        _options = options.Access;
+        if (_options.ClientAuthorityFile.Length > 0)
         {
-            _authorities.ImportFromPemFile(options.ClientAuthorityFile);
+            _authorities.ImportFromPemFile(_options.ClientAuthorityFile);
+            _issuers = options.HostFolder.Length > 0 ? _authorities.ExportCertificatePems() : null;
         }
     }
 
@@ -34,6 +39,10 @@ internal sealed class ClientCertificateCheck
         if (!chain.Build(certificate))
         {
             return $"The client certificate is refused: {string.Join(", ", chain.ChainStatus.Select(status => status.Status))}.";
+        }
+        if (_issuers is not null && !AuthorityPin.HasIssued(_issuers, chain))
+        {
+            return "The client certificate is refused: the managers' CA has not issued it.";
         }
         var name = certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
         return _options.ClientNames.Count == 0 || _options.ClientNames.Contains(name, StringComparer.Ordinal)

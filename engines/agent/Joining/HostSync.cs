@@ -16,14 +16,14 @@ internal sealed class HostSync(AgentOptions options, AccountTrial? trial = null)
         "Neither this server nor the primary accepts the passwords that the managers have sent, so the agent keeps its own.";
 
     private readonly HostFiles _files = new(options.HostFolder);
+    private readonly string? _loadedAuthority = ReadAuthority(options);
     private readonly Dictionary<Uri, JoinClient> _clients = [];
     private readonly SemaphoreSlim _turn = new(1);
     private Uri? _preferred;
-    private bool _hasNewAuthority;
 
     /// <summary>Whether the stored accounts and the CA are those that this process was started with.</summary>
     public bool IsCurrent =>
-        !_hasNewAuthority
+        _loadedAuthority == ReadAuthority(options)
         && JsonNode.DeepEquals(AccountsIn(File.ReadAllText(_files.Settings)), AccountsIn(options.HostSettings));
 
     /// <param name="renews">Requests a new certificate even if none is due.</param>
@@ -35,6 +35,7 @@ internal sealed class HostSync(AgentOptions options, AccountTrial? trial = null)
         try
         {
             var report = new JsonObject { ["certificateExpiresAt"] = renews ? null : ReadExpiry() };
+            AddKeysInUse(report);
             var answer = await AskAsync(report, cancellationToken);
             StoreCertificates(answer);
             StoreManagers(answer);
@@ -56,6 +57,25 @@ internal sealed class HostSync(AgentOptions options, AccountTrial? trial = null)
     }
 
     private static JsonNode? AccountsIn(string settings) => JsonNode.Parse(settings)?["Database"];
+
+    private static string? ReadAuthority(AgentOptions options)
+    {
+        var files = new HostFiles(options.HostFolder);
+        return options.HostFolder.Length == 0 ? null : files.TryRead(files.Authority);
+    }
+
+    // The managers replace their CA only when the running agent and its server have loaded what they were sent.
+    private void AddKeysInUse(JsonObject report)
+    {
+        const string End = "-----END CERTIFICATE-----\n";
+        if (trial is null || _loadedAuthority is null || !IsCurrent || File.Exists(_files.ReloadMark))
+        {
+            return;
+        }
+
+        report["trusts"] = AuthorityPin.Of(_loadedAuthority);
+        report["issuedBy"] = AuthorityPin.Of(File.ReadAllText(_files.Certificate).Split(End, 2)[^1]);
+    }
 
     private string ReadExpiry()
     {
@@ -97,10 +117,10 @@ internal sealed class HostSync(AgentOptions options, AccountTrial? trial = null)
     {
         if (
             answer["authority"]?.ToString() is { } authority
-            && AuthorityPin.Renews(authority, File.ReadAllText(_files.Authority))
+            && AuthorityPin.Follows(authority, File.ReadAllText(_files.Authority))
         )
         {
-            _hasNewAuthority |= _files.Update(_files.Authority, authority);
+            _files.Update(_files.Authority, authority);
             _files.Update(_files.ReloadMark, "");
         }
 

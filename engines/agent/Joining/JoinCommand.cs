@@ -1,6 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
-using System.Net.Sockets;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
@@ -32,7 +30,7 @@ internal static class JoinCommand
         ).ToLowerInvariant();
         if (!given.ContainsKey("--address"))
         {
-            await EnsureOwnNameAsync(name);
+            await OwnName.EnsureAsync(name, " --replace");
         }
 
         var server = Choose(await LocalServer.FindAllAsync(), given.GetValueOrDefault("--port"));
@@ -47,7 +45,7 @@ internal static class JoinCommand
             var isRepeated =
                 earlier?["HostFolder"] is not null
                 && $"{earlier["AdvertisedAddress"]}" == name
-                && AuthorityPin.IsSame(client.Authority, files.TryRead(files.Authority) ?? "");
+                && AuthorityPin.Overlap(client.Authority, files.TryRead(files.Authority) ?? "");
             if (earlier is not null && !isRepeated && !given.ContainsKey("--replace"))
             {
                 throw new JoinException(
@@ -76,34 +74,6 @@ internal static class JoinCommand
     }
 
     private static string[] SplitValue(string word) => word is ['-', '-', ..] ? word.Split('=', 2) : [word];
-
-    // The clone of a joined host has the original's name in its files.
-    private static async Task EnsureOwnNameAsync(string name)
-    {
-        var host = Dns.GetHostName().ToLowerInvariant();
-        if (name == host)
-        {
-            return;
-        }
-
-        var own = NetworkInterface
-            .GetAllNetworkInterfaces()
-            .SelectMany(network => network.GetIPProperties().UnicastAddresses, (_, unicast) => unicast.Address);
-        try
-        {
-            var addresses = await Dns.GetHostAddressesAsync(name);
-            if (!addresses.Any(IPAddress.IsLoopback) && !addresses.Intersect(own).Any())
-            {
-                throw new JoinException(
-                    $"This host has the files of {name}, but that name leads to another host. If this is a clone, add '--address {host} --replace'. Otherwise add '--address {name}'."
-                );
-            }
-        }
-        catch (Exception exception) when (exception is SocketException or ArgumentException)
-        {
-            // Only the other hosts must be able to resolve it.
-        }
-    }
 
     private static Dictionary<string, string>? ParseOptions(List<string> words)
     {

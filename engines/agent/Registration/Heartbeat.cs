@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
+using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
@@ -11,6 +12,7 @@ using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Http;
 using Ham4Db.Agent.Instances;
+using Ham4Db.Engines.Shared.Tls;
 
 namespace Ham4Db.Agent.Registration;
 
@@ -328,6 +330,11 @@ internal sealed class Heartbeat(
             };
             policy.CustomTrustStore.AddRange(authorities);
             handler.SslOptions.CertificateChainPolicy = policy;
+            var issuers = authorities.ExportCertificatePems();
+            handler.SslOptions.RemoteCertificateValidationCallback =
+                options.HostFolder.Length == 0
+                    ? null
+                    : (_, _, chain, errors) => errors == SslPolicyErrors.None && AuthorityPin.HasIssued(issuers, chain);
         }
 
         // Half of the interval: one that hangs must not delay the next.

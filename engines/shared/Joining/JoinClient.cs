@@ -42,11 +42,12 @@ internal sealed class JoinClient : IDisposable
         handler.SslOptions.CertificateChainPolicy = TrustOnly(Authority);
 
         // Only managers get this name. A host's own certificate must not pass, whatever address was typed.
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, errors) =>
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
             authority is null
             || (
                 (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None
                 && shown?.Subject == $"CN={AuthorityPin.ManagerName}"
+                && AuthorityPin.HasIssued(authority, chain)
             );
         _http = new(handler) { Timeout = Timeout };
         _http.DefaultRequestHeaders.Authorization = bearer is null ? null : new("Bearer", bearer);

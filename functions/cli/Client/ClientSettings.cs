@@ -18,11 +18,12 @@ internal sealed record ClientSettings(string Api, string Token, string Authority
         var own = environment.Variable("HOME") is { Length: > 0 } home
             ? Path.Combine(home, ".config/ham4db/client.json")
             : null;
-        if (Array.Find([own, SystemFile], File.Exists) is not { } path)
-        {
-            return null;
-        }
+        return Array.Find([own, SystemFile], File.Exists) is { } path ? Read(path) : null;
+    }
 
+    /// <exception cref="CliException">The file cannot be used.</exception>
+    public static ClientSettings Read(string path)
+    {
         try
         {
             var settings = JsonSerializer.Deserialize<ClientSettings>(File.ReadAllText(path));

@@ -173,7 +173,7 @@ internal sealed class AppHost : IAsyncDisposable
             {
                 ManagerCertificate.Ensure(
                     options,
-                    Authority.Load(options.AuthorityFolder),
+                    KeyRing.Load(options.AuthorityFolder).Issuer,
                     TimeProvider.System.GetUtcNow()
                 );
             }

@@ -10,11 +10,12 @@ using Microsoft.Extensions.Logging;
 namespace Ham4Db.Agent.Tests.Joining;
 
 /// <summary>Accepts every host, and gives it a new certificate at every request.</summary>
-internal sealed class StandInManager(WebApplication app, X509Certificate2 certificate) : IAsyncDisposable
+internal sealed class StandInManager(WebApplication app, X509Certificate2 certificate, string authority)
+    : IAsyncDisposable
 {
     public string Address => app.Urls.Single();
 
-    public string Authority => certificate.ExportCertificatePem();
+    public string Authority => authority;
 
     public string JoinToken =>
         $"host.0.0.0.{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Authority)))[..32]}";
@@ -23,10 +24,19 @@ internal sealed class StandInManager(WebApplication app, X509Certificate2 certif
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var now = DateTimeOffset.UtcNow;
-        var certificate = new CertificateRequest("CN=Ham4Db manager", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+        using var issuerKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var issuer = new CertificateRequest("CN=Ham4Db CA", issuerKey, HashAlgorithmName.SHA256)
+        {
+            CertificateExtensions = { X509BasicConstraintsExtension.CreateForCertificateAuthority() },
+        }.CreateSelfSigned(now.AddDays(-2), now.AddDays(2));
+        using var issued = new CertificateRequest("CN=Ham4Db manager", key, HashAlgorithmName.SHA256).Create(
+            issuer,
             now.AddDays(-1),
-            now.AddDays(1)
+            now.AddDays(1),
+            [1]
         );
+        var certificate = issued.CopyWithPrivateKey(key);
+        var authority = issuer.ExportCertificatePem();
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(server =>
@@ -37,7 +47,7 @@ internal sealed class StandInManager(WebApplication app, X509Certificate2 certif
             context.Response.WriteAsJsonAsync(
                 new
                 {
-                    authority = certificate.ExportCertificatePem(),
+                    authority,
                     managers = app.Urls,
                     certificate = $"certificate from {context.Request.Path}\n",
                 },
@@ -45,7 +55,7 @@ internal sealed class StandInManager(WebApplication app, X509Certificate2 certif
             )
         );
         await app.StartAsync(TestContext.Current.CancellationToken);
-        return new(app, certificate);
+        return new(app, certificate, authority);
     }
 
     public async ValueTask DisposeAsync()

@@ -55,6 +55,8 @@ internal sealed class Authority
 
     public string KeyPem { get; }
 
+    public string Name => _issuer.Subject;
+
     public string Secret { get; }
 
     public SharedSecret Secrets { get; }
@@ -72,13 +74,6 @@ internal sealed class Authority
         using var certificate = request.CreateSelfSigned(now - ClockSkew, now.AddYears(20));
         return new(certificate.ExportCertificatePem() + "\n", key.ExportPkcs8PrivateKeyPem(), SharedSecret.NewKey());
     }
-
-    public static Authority Load(string folder) =>
-        new(
-            File.ReadAllText(Path.Combine(folder, CertificateFile)),
-            File.ReadAllText(Path.Combine(folder, KeyFile)),
-            File.ReadAllText(Path.Combine(folder, SecretFile))
-        );
 
     /// <summary>Whether a certificate with this expiry is a month old, and a new one would last longer.</summary>
     public bool IsRenewalDue(DateTimeOffset expiry, DateTimeOffset now) =>
@@ -106,7 +101,7 @@ internal sealed class Authority
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
         chain.ChainPolicy.CustomTrustStore.ImportFromPem(Pem);
-        return chain.Build(certificate);
+        return chain.Build(certificate) && AuthorityPin.HasIssued(Pem, chain);
     }
 
     private (string Pem, DateTimeOffset Expiry) Issue(

@@ -17,25 +17,25 @@ internal sealed record JoinToken(bool IsForManager, DateTimeOffset IssuedAt, Dat
     public string Replaces { get; init; } = "";
 
     /// <summary>Null unless these managers have made the text.</summary>
-    public static JoinToken? Read(string? text, Authority authority)
+    public static JoinToken? Read(string? text, KeyRing keys)
     {
         if (text?.Split('.') is not [var role, var issued, var expires, var signature, _])
         {
             return null;
         }
 
-        var expected = Encoding.UTF8.GetBytes(authority.Secrets.Sign($"{role}.{issued}.{expires}"));
+        var expected = Encoding.UTF8.GetBytes(keys.Signer.Sign($"{role}.{issued}.{expires}"));
         return CryptographicOperations.FixedTimeEquals(expected, Encoding.UTF8.GetBytes(signature))
             ? new(role == "manager", TimeOf(issued), TimeOf(expires)) { Replaces = ReplacedIn(role) }
             : null;
     }
 
-    public string Write(Authority authority)
+    public string Write(KeyRing keys)
     {
         // A name may contain dots, which separate the token's parts.
         var role = IsForManager ? "manager" : $"host{Convert.ToHexStringLower(Encoding.UTF8.GetBytes(Replaces))}";
         var signed = $"{role}.{IssuedAt.ToUnixTimeMilliseconds():x}.{ExpiresAt.ToUnixTimeMilliseconds():x}";
-        return $"{signed}.{authority.Secrets.Sign(signed)}.{AuthorityPin.Of(authority.Pem)}";
+        return $"{signed}.{keys.Signer.Sign(signed)}.{AuthorityPin.Of(keys.Trusted)}";
     }
 
     private static string ReplacedIn(string role) =>

@@ -11,16 +11,19 @@ internal sealed class SharedSecret
     private const int TagBytes = 16;
 
     private readonly byte[] _key;
+    private readonly SharedSecret? _other;
 
+    /// <param name="key">Its hexadecimal digits.</param>
+    /// <param name="other">While the secret is being replaced, the one that other managers may encrypt with.</param>
     /// <exception cref="CryptographicException">The key is damaged.</exception>
-    public SharedSecret(string key) =>
+    public SharedSecret(string key, SharedSecret? other = null)
+    {
+        _other = other;
         _key =
             key.Length == KeyDigits && key.All(char.IsAsciiHexDigit)
                 ? Convert.FromHexString(key)
                 : throw new CryptographicException($"The secret is not {KeyDigits} hexadecimal digits.");
-
-    /// <summary>The first administrator's token. It is derived, so that a manager that joins needs no copy.</summary>
-    public string AdminToken => Sign("admin");
+    }
 
     public static string NewKey() => RandomNumberGenerator.GetHexString(KeyDigits, lowercase: true);
 
@@ -45,7 +48,31 @@ internal sealed class SharedSecret
     }
 
     /// <exception cref="CryptographicException">Another key has encrypted it.</exception>
-    public string Decrypt(string encrypted)
+    public string Decrypt(string encrypted) => IsOfOther(encrypted) ? _other!.Decrypt(encrypted) : Open(encrypted);
+
+    /// <summary>The same text, encrypted with this secret instead of the other one.</summary>
+    public string Renew(string encrypted) => IsOfOther(encrypted) ? Encrypt(Decrypt(encrypted)) : encrypted;
+
+    /// <summary>Whether only the other secret could decrypt a text.</summary>
+    public bool IsOfOther(string encrypted)
+    {
+        if (_other is null)
+        {
+            return false;
+        }
+
+        try
+        {
+            _ = Open(encrypted);
+            return false;
+        }
+        catch (AuthenticationTagMismatchException)
+        {
+            return true;
+        }
+    }
+
+    private string Open(string encrypted)
     {
         var all = Convert.FromBase64String(encrypted);
         var plain = new byte[all.Length - NonceBytes - TagBytes];

@@ -46,7 +46,7 @@ internal sealed class OptionRules(
         options = options with { AuthorityFolder = Absolute(options.AuthorityFolder) };
         try
         {
-            _ = Authority.Load(options.AuthorityFolder);
+            _ = KeyRing.Load(options.AuthorityFolder);
         }
         catch (Exception exception)
             when (exception is IOException or UnauthorizedAccessException or CryptographicException)

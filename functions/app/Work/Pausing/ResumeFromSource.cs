@@ -92,7 +92,7 @@ internal sealed class ResumeFromSource(
     private async Task AskAsync(JoinedHost host, SetupStep step, ResumePlan plan, ClusterPause pause)
     {
         var cluster = plan.Setup.Existing!;
-        var accounts = ClusterAccounts.Decrypt(cluster.Accounts, enrollment.Authority.Secrets)!;
+        var accounts = ClusterAccounts.Decrypt(cluster.Accounts, enrollment.Keys.Secrets)!;
         var request = SetupAgents.WithAccounts(step, cluster, accounts);
         request.PauseSerial = pause.Serial;
         request.Confirmed = true;

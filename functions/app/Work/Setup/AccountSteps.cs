@@ -15,7 +15,7 @@ internal sealed class AccountSteps(
 {
     private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(5);
 
-    private SharedSecret Secret => enrollment.Authority.Secrets;
+    private SharedSecret Secret => enrollment.Keys.Secrets;
 
     public async Task AddAsync(SetupAttempt attempt)
     {

@@ -14,14 +14,14 @@ internal sealed class Admission(Enrollment enrollment, Ham4DbOptions options, Ti
     {
         var now = time.GetUtcNow();
         var token = new JoinToken(isForManager, now, now + JoinToken.Lifetime) { Replaces = replaces };
-        return (token.Write(enrollment.Authority), token.ExpiresAt);
+        return (token.Write(enrollment.Keys), token.ExpiresAt);
     }
 
     /// <exception cref="OperationException">It does not admit this kind of host.</exception>
     public JoinToken CheckToken(string? text, bool isForManager)
     {
         var command = isForManager ? "ham4db token --manager" : "ham4db token";
-        var token = JoinToken.Read(text, enrollment.Authority);
+        var token = JoinToken.Read(text, enrollment.Keys);
         var problem = token switch
         {
             null => "is not valid",

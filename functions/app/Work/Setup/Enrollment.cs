@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
 using Ham4Db.Storage;
@@ -21,7 +22,7 @@ internal sealed partial class Enrollment(
     private static readonly TimeSpan ReadEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RenewEvery = TimeSpan.FromMinutes(1);
 
-    private readonly Lazy<Authority> _authority = new(() => Authority.Load(options.AuthorityFolder));
+    private readonly Lazy<KeyRing> _keys = new(() => KeyRing.Load(options.AuthorityFolder));
     private readonly SemaphoreSlim _reading = new(1);
     private long _renewedAt;
     private string _problem = "";
@@ -29,9 +30,9 @@ internal sealed partial class Enrollment(
     public bool IsEnabled => options.AuthorityFolder.Length > 0;
 
     /// <exception cref="OperationException">This manager has no CA.</exception>
-    public Authority Authority =>
+    public KeyRing Keys =>
         IsEnabled
-            ? _authority.Value
+            ? _keys.Value
             : throw OperationException.Refused("This manager has no CA. Run 'ham4db init' on its host.");
 
     public IReadOnlyList<string> ManagerUrls =>
@@ -54,7 +55,7 @@ internal sealed partial class Enrollment(
 
     public async Task<StoredSettings> ReadAsync(CancellationToken cancellationToken)
     {
-        var secret = Authority.Secrets;
+        var secret = Keys.Secrets;
 
         // One at a time, so that an older reading never replaces a newer one.
         await _reading.WaitAsync(cancellationToken);
@@ -126,10 +127,11 @@ internal sealed partial class Enrollment(
             await ReadAsync(cancellationToken);
             StopIfRemoved();
             await AnnounceAsync(cancellationToken);
+            await ReencryptAsync(cancellationToken);
             if (time.GetElapsedTime(_renewedAt) > RenewEvery)
             {
                 _renewedAt = time.GetTimestamp();
-                ManagerCertificate.Ensure(options, Authority, time.GetUtcNow());
+                ManagerCertificate.Ensure(options, Keys.Issuer, time.GetUtcNow());
             }
 
             _problem = "";
@@ -165,22 +167,34 @@ internal sealed partial class Enrollment(
     {
         var url = ManagerCertificate.UrlOf(options);
         var text = url.AbsoluteUri.TrimEnd('/');
-        if (options.Stored.FindHost(url.IdnHost) is { } known && (known.ManagerUrl == text || !known.IsManager))
+        var (trusts, issuedBy) = (AuthorityPin.Of(Keys.Trusted), AuthorityPin.Of(Keys.Issuer.Pem));
+        if (
+            options.Stored.FindHost(url.IdnHost) is { } known
+            && ((known.ManagerUrl, known.Trusts, known.IssuedBy) == (text, trusts, issuedBy) || !known.IsManager)
+        )
         {
             return;
         }
 
-        var own = new JoinedHost
-        {
-            Name = url.IdnHost,
-            ManagerUrl = text,
-            JoinedAt = time.GetUtcNow(),
-        };
+        var own = new JoinedHost { Name = url.IdnHost, JoinedAt = time.GetUtcNow() };
         await store.Hosts.ChangeAsync(
             own.Name,
-            now => now is null ? own : now with { ManagerUrl = text },
+            now => (now ?? own) with { ManagerUrl = text, Trusts = trusts, IssuedBy = issuedBy },
             cancellationToken
         );
         await ReadAsync(cancellationToken);
+    }
+
+    private async Task ReencryptAsync(CancellationToken cancellationToken)
+    {
+        if (Keys.Stage != KeyStage.InUse || !IsShared)
+        {
+            return;
+        }
+
+        foreach (var cluster in options.Stored.Clusters.Where(cluster => KeyRotation.HasOldPasswords(cluster, Keys)))
+        {
+            await store.Setups.ChangeAsync(cluster.Name, now => KeyRotation.Reencrypt(now!, Keys), cancellationToken);
+        }
     }
 }

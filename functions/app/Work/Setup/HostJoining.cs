@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
 using Ham4Db.Storage;
@@ -86,14 +87,36 @@ internal sealed class HostJoining(
         );
     }
 
+    /// <summary>Stores the hashes of the CAs that a host has loaded, if they have changed.</summary>
+    public async Task RecordKeysAsync(
+        JoinedHost host,
+        string trusts,
+        string issuedBy,
+        CancellationToken cancellationToken
+    )
+    {
+        if ((host.Trusts, host.IssuedBy) != (trusts, issuedBy))
+        {
+            await store.Hosts.ChangeAsync(
+                host.Name,
+                now => now is null ? null : now with { Trusts = trusts, IssuedBy = issuedBy },
+                cancellationToken
+            );
+        }
+    }
+
     /// <returns>A new certificate; null if the host's present one needs no renewal.</returns>
     public async Task<string?> RenewAsync(
         JoinedHost host,
         DateTimeOffset? expiresAt,
+        string? issuedBy,
         CancellationToken cancellationToken
     )
     {
-        if (expiresAt is { } present && !enrollment.Authority.IsRenewalDue(present, time.GetUtcNow()))
+        var keys = enrollment.Keys;
+        var isOfOldAuthority =
+            keys.Stage == KeyStage.InUse && issuedBy is not null && issuedBy != AuthorityPin.Of(keys.Issuer.Pem);
+        if (expiresAt is { } present && !keys.Issuer.IsRenewalDue(present, time.GetUtcNow()) && !isOfOldAuthority)
         {
             return null;
         }
@@ -180,7 +203,7 @@ internal sealed class HostJoining(
     {
         try
         {
-            return enrollment.Authority.IssueForHost(
+            return enrollment.Keys.Issuer.IssueForHost(
                 host.Name,
                 Convert.FromBase64String(host.PublicKey),
                 time.GetUtcNow()

@@ -32,7 +32,7 @@ internal sealed class HostSteps(
             request = SetupAgents.WithAccounts(
                 SetupStep.SetupAwaitCopy,
                 cluster,
-                ClusterAccounts.Decrypt(cluster.Accounts, enrollment.Authority.Secrets)!
+                ClusterAccounts.Decrypt(cluster.Accounts, enrollment.Keys.Secrets)!
             );
             request.Shared = answer.Shared
                 ?? throw SetupAttempt.NotYet($"The settings of {primary.Name} cannot be read.");

@@ -50,7 +50,7 @@ internal sealed partial class OwnedDatabases(
             throw OperationException.Refused($"The account {database} exists, and Ham4Db does not know its password.");
         }
 
-        var secret = enrollment.Authority.Secrets;
+        var secret = enrollment.Keys.Secrets;
         var stored = await store.Setups.ChangeAsync(
             name,
             now =>

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Ham4Db.Agents;
+using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Publishing;
@@ -50,6 +51,7 @@ internal sealed class RouterJoining(
             Host = host,
             Port = ChoosePort(wanted.Port, cluster.Routers.FirstOrDefault(known => known.Host == host), others),
             JoinedAt = time.GetUtcNow(),
+            Trusts = AuthorityPin.Of(enrollment.Keys.Trusted),
         };
         if (!isDryRun)
         {

@@ -3,6 +3,9 @@ namespace Ham4Db.Functions.Work;
 /// <summary>A change of the setup in the making.</summary>
 internal sealed class SetupPlan(string name, SetupAction action, IReadOnlyList<string> named, ManagedCluster? existing)
 {
+    public const string PrimaryChanges =
+        "The primary changes. Applications must find it through a router or a driver that knows every server.";
+
     public string Name => name;
 
     public SetupAction Action => action;
@@ -47,6 +50,16 @@ internal sealed class SetupPlan(string name, SetupAction action, IReadOnlyList<s
         foreach (var (index, step) in Steps.Index().Where(entry => entry.Item.Kind == SetupTaskKind.Copy).ToList())
         {
             Steps[index] = step with { Description = $"Restore a backup on {step.Host}, and let it replicate." };
+        }
+    }
+
+    /// <summary>A router needs the cluster's accounts, and applications need a router before the primary changes.</summary>
+    public void EndBeforeRestart()
+    {
+        if (Steps.FindIndex(step => step.Kind == SetupTaskKind.Restart) is >= 0 and var index)
+        {
+            Steps.RemoveRange(index, Steps.Count - index);
+            Notes.Remove(PrimaryChanges);
         }
     }
 

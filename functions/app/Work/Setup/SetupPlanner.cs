@@ -360,9 +360,7 @@ internal sealed partial class SetupPlanner(
                 SetupTaskKind.Restart,
                 "Restart the servers one at a time. A switchover precedes the primary's restart."
             );
-            plan.Notes.Add(
-                "The primary changes. Applications must find it through a router or a driver that knows every server."
-            );
+            plan.Notes.Add(SetupPlan.PrimaryChanges);
         }
     }
 
@@ -382,7 +380,7 @@ internal sealed partial class SetupPlanner(
 
         if (ClusterAccounts.Beside(answer.AgentAccount) is { } unused)
         {
-            plan.NewAccounts = unused.Encrypt(enrollment.Authority.Secrets);
+            plan.NewAccounts = unused.Encrypt(enrollment.Keys.Secrets);
             plan.DropsOtherAccounts = true;
         }
 

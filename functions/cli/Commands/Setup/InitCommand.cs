@@ -1,6 +1,4 @@
 using System.CommandLine;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Ham4Db.Cli.Client;
 using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Configuration;
@@ -13,16 +11,8 @@ internal static class InitCommand
     public static Command Create(CliEnvironment environment)
     {
         var address = ManagerInstallation.AddressOption();
-        var certificate = new Option<string>("--ca-cert")
-        {
-            Description = "Use or renew your own CA: its certificate, followed by those above it.",
-            HelpName = "file",
-        };
-        var key = new Option<string>("--ca-key")
-        {
-            Description = "The unencrypted key of --ca-cert.",
-            HelpName = "file",
-        };
+        var certificate = KeyFiles.CertificateOption("Use or renew your own CA");
+        var key = KeyFiles.KeyOption();
         var command = new Command(
             "init",
             "Set up the first manager: a CA, TLS, an administrator's token, and the service."
@@ -36,8 +26,13 @@ internal static class InitCommand
             async (parsed, cancellationToken) =>
             {
                 ManagerInstallation.EnsurePackaged("ham4db init");
-                var name = parsed.GetValue(address) is { } given ? ManagerInstallation.NameOf(given) : null;
-                var own = ReadOwn(parsed.GetValue(certificate), parsed.GetValue(key), environment.Time.GetUtcNow());
+                var chosen = await ManagerInstallation.ChooseNameAsync(parsed.GetValue(address));
+                var name = parsed.GetValue(address) is null ? null : chosen;
+                var own = KeyFiles.ReadOwn(
+                    parsed.GetValue(certificate),
+                    parsed.GetValue(key),
+                    environment.Time.GetUtcNow()
+                );
                 var lines = await RunAsync(name, own, environment.Time.GetUtcNow(), cancellationToken);
                 await environment.Output.WriteLineAsync(lines);
                 return ExitCodes.Ok;
@@ -53,14 +48,14 @@ internal static class InitCommand
         CancellationToken cancellationToken
     )
     {
-        if (!ManagerInstallation.HasAuthority)
+        if (!KeyFiles.Exist)
         {
-            await ManagerInstallation.SaveAsync(own ?? Authority.Create(now));
+            await KeyFiles.SaveAsync(new(own ?? Authority.Create(now)));
         }
 
-        var authority = ManagerInstallation.LoadAuthority();
-        var isRenewed = own is not null && own.Pem != authority.Pem;
-        authority = isRenewed ? await RenewAsync(authority, own!) : authority;
+        var keys = KeyFiles.Load();
+        var isRenewed = own is not null && own.Pem != keys.Present.Pem;
+        keys = isRenewed ? await RenewAsync(keys, own!) : keys;
         if (await ManagerInstallation.IsConfiguredByHandAsync())
         {
             throw new CliException(
@@ -68,7 +63,7 @@ internal static class InitCommand
                 $"""
                 The CA is ready, but {ManagerInstallation.ConfigurationFile} is your own, so it was not changed. Add these settings, and run this command again:
                   "AuthorityFolder": "{ManagerInstallation.AuthorityFolder}"
-                  in AccessTokens: "admin": "{ManagerInstallation.TokenHash(authority)}"
+                  in AccessTokens: "admin": "{ManagerInstallation.TokenHash(keys)}"
                   in AccessRoles: "token:admin": "admin"
                 The manager also needs an AuthenticationMethod, and a ListenAddress with port {ManagerInstallation.Port} on all interfaces.
                 It will then serve HTTPS, so its present clients and agents need {ManagerInstallation.AuthorityFolder}/{Authority.CertificateFile}.
@@ -77,7 +72,7 @@ internal static class InitCommand
         }
 
         var (url, isChanged) = await ManagerInstallation.StartAsync(
-            authority,
+            keys,
             name,
             others: [],
             isChanged: isRenewed,
@@ -85,10 +80,10 @@ internal static class InitCommand
         );
         if (isRenewed)
         {
-            return $"The CA is valid until {authority.Expiry:u}, and the database hosts get it automatically.\nRepeat this command on every other manager, and 'ham4db router add' on every router.";
+            return $"The CA is valid until {keys.Present.Expiry:u}, and the database hosts get it automatically.\nRepeat this command on every other manager, and 'ham4db router add' on every router.";
         }
 
-        var token = new JoinToken(IsForManager: false, now, now + JoinToken.Lifetime).Write(authority);
+        var token = new JoinToken(IsForManager: false, now, now + JoinToken.Lifetime).Write(keys);
         return $"""
             The manager {(
                 isChanged ? "runs" : "already runs"
@@ -103,59 +98,23 @@ internal static class InitCommand
             """;
     }
 
-    private static async Task<Authority> RenewAsync(Authority present, Authority offered)
+    private static async Task<KeyRing> RenewAsync(KeyRing keys, Authority offered)
     {
-        if (!AuthorityPin.Renews(offered.Pem, present.Pem))
+        if (keys.Next is not null)
+        {
+            throw new CliException(ExitCodes.Refused, "The CA is being replaced. Finish 'ham4db rotate-keys' first.");
+        }
+
+        if (!AuthorityPin.Renews(offered.Pem, keys.Present.Pem))
         {
             throw new CliException(
                 ExitCodes.Refused,
-                $"This manager has another CA in {ManagerInstallation.AuthorityFolder}, and its hosts depend on it. A renewed one needs the same name and key, and a later expiry."
+                $"This manager has another CA in {ManagerInstallation.AuthorityFolder}, and its hosts depend on it. A renewed one needs the same name and key, and a later expiry. 'ham4db rotate-keys' replaces it with a different one."
             );
         }
 
-        var renewed = new Authority(offered.Pem, present.KeyPem, present.Secret);
-        await ManagerInstallation.SaveAsync(renewed);
+        var renewed = keys with { Present = new(offered.Pem, keys.Present.KeyPem, keys.Present.Secret) };
+        await KeyFiles.SaveAsync(renewed);
         return renewed;
-    }
-
-    private static Authority? ReadOwn(string? certificateFile, string? keyFile, DateTimeOffset now)
-    {
-        if (certificateFile is null && keyFile is null)
-        {
-            return null;
-        }
-
-        if (certificateFile is null || keyFile is null)
-        {
-            throw new CliException(ExitCodes.Usage, "--ca-cert and --ca-key are needed together.");
-        }
-
-        try
-        {
-            // Only the certificates are published, even if the file also holds the key.
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPemFile(certificateFile);
-            var authority = new Authority(
-                chain.ExportCertificatePems() + "\n",
-                File.ReadAllText(keyFile),
-                SharedSecret.NewKey()
-            );
-            using var trial = X509Certificate2.CreateFromPem(authority.IssueForManager("localhost", now));
-            return authority.HasIssued(trial)
-                ? authority
-                : throw new CryptographicException(
-                    "What it issues is not valid. Append the certificates up to the root, and check its expiry and constraints."
-                );
-        }
-        catch (Exception exception)
-            when (exception is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException
-            )
-        {
-            throw new CliException(
-                ExitCodes.Usage,
-                $"{certificateFile} and {keyFile} cannot be used as a CA: {exception.Message}",
-                exception
-            );
-        }
     }
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Net.Sockets;
 using System.Text.Json;
-using Ham4Db.Cli.Client;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Api;
@@ -49,9 +48,7 @@ internal static class JoinCommand
     {
         var (client, managers) = await JoinClient.OpenAsync(manager, token, cancellationToken);
         using var closing = client;
-        var hasOtherAuthority =
-            ManagerInstallation.HasAuthority
-            && !AuthorityPin.IsSame(client.Authority, ManagerInstallation.LoadAuthority().Pem);
+        var hasOtherAuthority = KeyFiles.Exist && !AuthorityPin.Overlap(client.Authority, KeyFiles.Load().Trusted);
         if (hasOtherAuthority || await ManagerInstallation.IsConfiguredByHandAsync())
         {
             throw new CliException(
@@ -60,54 +57,31 @@ internal static class JoinCommand
             );
         }
 
-        var earlier = await ManagerInstallation.ReadVariableAsync(ManagerInstallation.UrlVariable);
-        var name = ManagerInstallation.NameOf(address ?? (earlier is null ? null : new Uri(earlier).IdnHost));
-        var shared = await client.SendAsync(
+        var name = await ManagerInstallation.ChooseNameAsync(address);
+        var answer = await client.SendAsync(
             "join/manager",
             new() { ["token"] = token, ["name"] = name },
             cancellationToken
         );
-        var authority = new Authority(client.Authority, $"{shared["authorityKey"]}", $"{shared["secret"]}");
-        await EnsureReachableAsync(client, authority, cancellationToken);
-        var isChanged = ManagerInstallation.HasAuthority && ManagerInstallation.LoadAuthority().Pem != authority.Pem;
-        await ManagerInstallation.SaveAsync(authority);
-        isChanged |= await ManagerInstallation.AdoptConfigurationAsync(shared["configuration"]?.ToString());
-        isChanged |= await ManagerInstallation.SetVariableAsync(
-            ManagerInstallation.StorageVariable,
-            $"{shared["storage"]}"
+        var shared = answer.Deserialize<ManagerSecretsView>(V2Json.Options)!;
+        var keys = KeyRing.Of(
+            client.Authority,
+            shared.AuthorityKey,
+            shared.Secret,
+            shared.Next,
+            shared.TokenSalt ?? ""
         );
-        return await ManagerInstallation.StartAsync(authority, name, managers, isChanged, cancellationToken);
+        await EnsureReachableAsync(shared.Ports ?? [], cancellationToken);
+        var isChanged = await KeyFiles.SaveAsync(keys);
+        isChanged |= await ManagerInstallation.AdoptConfigurationAsync(shared.Configuration);
+        isChanged |= await ManagerInstallation.SetVariableAsync(ManagerInstallation.StorageVariable, shared.Storage);
+        return await ManagerInstallation.StartAsync(keys, name, managers, isChanged, cancellationToken);
     }
 
     // A manager that cannot reach a server would only find out when it has to replace one.
-    private static async Task EnsureReachableAsync(
-        JoinClient manager,
-        Authority authority,
-        CancellationToken cancellationToken
-    )
+    private static async Task EnsureReachableAsync(IEnumerable<NeededPort> ports, CancellationToken cancellationToken)
     {
-        const int AgentPort = 15000;
-        using var admin = new JoinClient(manager.Manager, manager.Authority, authority.Secrets.AdminToken);
-        var hosts = (await admin.SendAsync("hosts", body: null, cancellationToken))
-            .Deserialize<HostsView>(ApiJson.Options)!
-            .Hosts;
-
-        // A host that is down must not keep a failed manager from being replaced.
-        var down = (await admin.SendAsync("instances", body: null, cancellationToken))
-            .Deserialize<List<InstanceModel>>(ApiJson.Options)!
-            .Where(instance => !instance.Freshness.IsLastCheckValid)
-            .Select(instance => instance.Key.Host)
-            .ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var targets = hosts
-            .Where(host => host is { Cluster.Length: > 0, IsRemoved: false })
-            .Where(host => host.Kind == "router" || !down.Contains(host.Name))
-            .SelectMany(
-                host => host.Kind == "router" ? [HAProxyConfiguration.AdminPort] : new[] { host.Port, AgentPort },
-                (host, port) => (host.Name, Port: port)
-            );
-        var problems = await Task.WhenAll(
-            targets.Distinct().Select(target => TestAsync(target.Name, target.Port, cancellationToken))
-        );
+        var problems = await Task.WhenAll(ports.Select(port => TestAsync(port.Host, port.Port, cancellationToken)));
         if (problems.OfType<string>().ToList() is [_, ..] closed)
         {
             throw new CliException(ExitCodes.Refused, string.Join('\n', closed));

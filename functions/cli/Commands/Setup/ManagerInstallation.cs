@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using Ham4Db.Cli.Client;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Functions.Configuration;
@@ -10,7 +11,7 @@ using Ham4Db.Functions.Configuration;
 namespace Ham4Db.Cli.Commands.Setup;
 
 /// <summary>The files and the service of a manager that was installed from the package.</summary>
-internal static class ManagerInstallation
+internal static partial class ManagerInstallation
 {
     public const string Unit = "ham4db.service";
     public const string Account = "ham4db";
@@ -19,16 +20,19 @@ internal static class ManagerInstallation
     public const string DataFolder = "/var/lib/ham4db";
     public const string StorageVariable = "Ham4Db__Storage";
     public const string UrlVariable = "Ham4Db__HTTPAdvertise";
+    public const string Owner = $"root:{Account}";
     public const int Port = 3000;
 
     private const string VariablesFile = "/etc/ham4db/ham4db.env";
     private const string Sample = "/usr/share/ham4db/ham4db.conf.json";
     private const string LineOfEarlierSample = "  \"RecoveryPeriodBlockSeconds\": 3600,\n";
-    private const string Owner = $"root:{Account}";
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
 
-    public static bool HasAuthority => File.Exists(Path.Combine(AuthorityFolder, Authority.CertificateFile));
+    public static Uri LocalUrl => new($"https://localhost:{Port}");
+
+    [GeneratedRegex("""(?<="admin"\s*:\s*")sha256:[0-9a-f]{64}""", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex AdminHash { get; }
 
     public static Option<string> AddressOption() =>
         new("--address")
@@ -49,6 +53,20 @@ internal static class ManagerInstallation
             );
     }
 
+    /// <summary>The given name, or else that of an earlier run, or else the host's.</summary>
+    /// <exception cref="JoinException">The earlier name is another host's.</exception>
+    public static async Task<string> ChooseNameAsync(string? given)
+    {
+        if (given is not null || await ReadVariableAsync(UrlVariable) is not { } earlier)
+        {
+            return NameOf(given);
+        }
+
+        var name = NameOf(new Uri(earlier).IdnHost);
+        await OwnName.EnsureAsync(name);
+        return name;
+    }
+
     /// <exception cref="JoinException">This host cannot be set up by command.</exception>
     public static void EnsurePackaged(string command)
     {
@@ -64,44 +82,6 @@ internal static class ManagerInstallation
         await SystemSetup.ReadAsync(ConfigurationFile) is { } text
         && text.Replace(LineOfEarlierSample, "", StringComparison.Ordinal) != await SystemSetup.ReadAsync(Sample)
         && !text.Contains(AuthorityFolder, StringComparison.Ordinal);
-
-    public static Authority LoadAuthority()
-    {
-        try
-        {
-            return Authority.Load(AuthorityFolder);
-        }
-        catch (Exception exception) when (exception is IOException or CryptographicException)
-        {
-            throw new CliException(
-                ExitCodes.Configuration,
-                $"The CA in {AuthorityFolder} cannot be used. Copy that directory from another manager or a backup. {exception.Message}",
-                exception
-            );
-        }
-    }
-
-    /// <remarks>The certificate is last, because its presence shows that the CA is complete.</remarks>
-    public static async Task SaveAsync(Authority authority)
-    {
-        await SystemSetup.WriteAsync(
-            Path.Combine(AuthorityFolder, Authority.KeyFile),
-            authority.KeyPem,
-            SystemSetup.ForGroup,
-            Owner
-        );
-        await SystemSetup.WriteAsync(
-            Path.Combine(AuthorityFolder, Authority.SecretFile),
-            authority.Secret + "\n",
-            SystemSetup.ForGroup,
-            Owner
-        );
-        await SystemSetup.WriteAsync(
-            Path.Combine(AuthorityFolder, Authority.CertificateFile),
-            authority.Pem,
-            SystemSetup.ForAll
-        );
-    }
 
     /// <summary>Replaces the package's sample. A configuration from an earlier run stays, because it may have been edited.</summary>
     /// <returns>Whether it has changed.</returns>
@@ -134,16 +114,16 @@ internal static class ManagerInstallation
     }
 
     /// <summary>Completes the configuration, starts the service, and waits for it.</summary>
-    /// <param name="authority">The CA.</param>
+    /// <param name="keys">The keys in its directory.</param>
     /// <param name="name">The host's name; null to keep that of an earlier run.</param>
-    /// <param name="others">The URLs of the other managers.</param>
+    /// <param name="others">The URLs of the other managers; null to keep those of an earlier run.</param>
     /// <param name="isChanged">The caller has changed a setting.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <returns>This manager's URL, and whether anything has changed.</returns>
     public static async Task<(Uri Url, bool IsChanged)> StartAsync(
-        Authority authority,
+        KeyRing keys,
         string? name,
-        IEnumerable<string> others,
+        IEnumerable<string>? others,
         bool isChanged,
         CancellationToken cancellationToken
     )
@@ -151,12 +131,13 @@ internal static class ManagerInstallation
         var url = (name is null ? await ReadVariableAsync(UrlVariable) : null)
             ?? new UriBuilder(Uri.UriSchemeHttps, NameOf(name), Port).Uri.AbsoluteUri.TrimEnd('/');
         isChanged |= await SetVariableAsync(UrlVariable, url);
-        isChanged |= await AdoptConfigurationAsync(Configuration(authority));
+        isChanged |= await AdoptConfigurationAsync(Configuration(keys));
+        isChanged |= await AdmitTokenAsync(keys);
         var local = $"https://localhost:{Port}";
         var client = new ClientSettings(
-            string.Join(' ', others.Except([url]).Prepend(local)),
-            authority.Secrets.AdminToken,
-            authority.Pem
+            string.Join(' ', (others ?? ReadKnownManagers()).Except([url, local]).Prepend(local)),
+            keys.AdminToken,
+            keys.Trusted
         );
         if (isChanged || !File.Exists(ClientSettings.SystemFile))
         {
@@ -164,13 +145,13 @@ internal static class ManagerInstallation
         }
 
         await SystemSetup.StartAsync(Unit, restarts: isChanged);
-        await AwaitReadyAsync(authority, cancellationToken);
+        await AwaitReadyAsync(keys, cancellationToken);
         return (new(url), isChanged);
     }
 
-    public static async Task AwaitReadyAsync(Authority authority, CancellationToken cancellationToken)
+    public static async Task AwaitReadyAsync(KeyRing keys, CancellationToken cancellationToken)
     {
-        using var client = new JoinClient(new($"https://localhost:{Port}"), authority.Pem);
+        using var client = new JoinClient(LocalUrl, keys.Trusted);
         var url = await ReadVariableAsync(UrlVariable);
         var waited = Stopwatch.StartNew();
         var problem = "It does not list itself among the managers.";
@@ -197,17 +178,35 @@ internal static class ManagerInstallation
         throw new JoinException($"The manager has not started. See 'journalctl -u ham4db'. {problem}");
     }
 
-    public static string TokenHash(Authority authority) =>
-        $"sha256:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(authority.Secrets.AdminToken)))}";
+    /// <summary>Whether the configuration has the hash of the administrator's token where a command can replace it.</summary>
+    public static async Task<bool> HasAdminHashAsync() =>
+        AdminHash.IsMatch(await SystemSetup.ReadAsync(ConfigurationFile) ?? "");
 
-    private static string Configuration(Authority authority) =>
+    public static string TokenHash(KeyRing keys) =>
+        $"sha256:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(keys.AdminToken)))}";
+
+    private static string[] ReadKnownManagers() =>
+        File.Exists(ClientSettings.SystemFile) ? ClientSettings.Read(ClientSettings.SystemFile).Api.Split(' ') : [];
+
+    // Until a command has replaced the token, a hash that the operator has changed stays.
+    private static async Task<bool> AdmitTokenAsync(KeyRing keys) =>
+        keys is not { Next: null, TokenSalt: "" }
+        && await SystemSetup.ReadAsync(ConfigurationFile) is { } text
+        && await SystemSetup.WriteAsync(
+            ConfigurationFile,
+            AdminHash.Replace(text, TokenHash(keys)),
+            SystemSetup.ForGroup,
+            Owner
+        );
+
+    private static string Configuration(KeyRing keys) =>
         $$"""
             {
               // Written by "ham4db init". Give every manager the same file. What differs between them is in ham4db.env.
               "ListenAddress": ":{{Port}}",
               "AuthorityFolder": "{{AuthorityFolder}}",
               "AuthenticationMethod": "token",
-              "AccessTokens": { "admin": "{{TokenHash(authority)}}" },
+              "AccessTokens": { "admin": "{{TokenHash(keys)}}" },
               "AccessRoles": { "token:admin": "admin" },
               "RecoverMasterClusterFilters": ["*"],
             }

@@ -31,18 +31,18 @@ internal static class ShareCommand
                 ManagerInstallation.EnsurePackaged("ham4db storage share");
                 var settings = ClientSettings.Find(environment)
                     ?? throw new CliException(ExitCodes.Refused, "Run this command on the host of 'ham4db init'.");
-                var authority = ManagerInstallation.LoadAuthority();
+                var keys = KeyFiles.Load();
                 using var api = settings.Connect(ApiCredentials.None);
                 var isShared =
                     await ManagerInstallation.ReadVariableAsync(ManagerInstallation.StorageVariable) is not null;
                 if (!isShared)
                 {
-                    await MoveAsync(api, parsed.GetRequiredValue(cluster), authority, cancellationToken);
+                    await MoveAsync(api, parsed.GetRequiredValue(cluster), keys, cancellationToken);
                 }
 
                 File.Delete(PendingFile);
                 await SystemSetup.StartAsync(ManagerInstallation.Unit, restarts: false);
-                await ManagerInstallation.AwaitReadyAsync(authority, cancellationToken);
+                await ManagerInstallation.AwaitReadyAsync(keys, cancellationToken);
                 await AwaitProbesAsync(api, environment.Time.GetUtcNow(), cancellationToken);
                 var token = (
                     await api.PostAsync(HostCommands.TokenPath, """{"isForManager":true}""", cancellationToken)
@@ -79,7 +79,7 @@ internal static class ShareCommand
     private static async Task MoveAsync(
         ApiClient api,
         string cluster,
-        Authority authority,
+        KeyRing keys,
         CancellationToken cancellationToken
     )
     {
@@ -92,7 +92,7 @@ internal static class ShareCommand
         if (address is null)
         {
             await SystemSetup.StartAsync(ManagerInstallation.Unit, restarts: false);
-            await ManagerInstallation.AwaitReadyAsync(authority, cancellationToken);
+            await ManagerInstallation.AwaitReadyAsync(keys, cancellationToken);
             address = await CreateAsync(api, cluster, cancellationToken);
             await SystemSetup.WriteAsync(PendingFile, address, SystemSetup.Private);
         }

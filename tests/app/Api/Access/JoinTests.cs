@@ -18,7 +18,9 @@ public sealed class JoinTests : IAsyncLifetime
     private readonly Authority _authority = Authority.Create(DateTimeOffset.UtcNow);
     private ApiHost _host = null!;
 
-    private (string, string) Admin => ("Authorization", $"Bearer {_authority.Secrets.AdminToken}");
+    private KeyRing Keys => new(_authority);
+
+    private (string, string) Admin => ("Authorization", $"Bearer {Keys.AdminToken}");
 
     private static (string, string) Joined => ("Authorization", $"Bearer {HostToken}");
 
@@ -33,7 +35,7 @@ public sealed class JoinTests : IAsyncLifetime
                 AuthorityFolder = _folder,
                 HTTPAdvertise = "https://127.0.0.9:3000",
                 AuthenticationMethod = "token",
-                AccessTokens = new Dictionary<string, string> { ["admin"] = _authority.Secrets.AdminToken },
+                AccessTokens = new Dictionary<string, string> { ["admin"] = Keys.AdminToken },
                 AccessRoles = new Dictionary<string, string> { ["token:admin"] = "admin" },
             }
         );
@@ -85,12 +87,12 @@ public sealed class JoinTests : IAsyncLifetime
 
         Assert.Contains(
             "expired",
-            (await JoinAsync(new JoinToken(false, now.AddHours(-3), now.AddHours(-1)).Write(_authority))).Text,
+            (await JoinAsync(new JoinToken(false, now.AddHours(-3), now.AddHours(-1)).Write(Keys))).Text,
             StringComparison.Ordinal
         );
         Assert.Contains(
             "not valid",
-            (await JoinAsync(new JoinToken(false, now, now.AddHours(1)).Write(Authority.Create(now)))).Text,
+            (await JoinAsync(new JoinToken(false, now, now.AddHours(1)).Write(new(Authority.Create(now))))).Text,
             StringComparison.Ordinal
         );
         Assert.Contains(
@@ -135,7 +137,7 @@ public sealed class JoinTests : IAsyncLifetime
         var later = DateTimeOffset.UtcNow.AddSeconds(1);
         Assert.Equal(
             HttpStatusCode.OK,
-            (await JoinAsync(new JoinToken(false, later, later.AddHours(1)).Write(_authority))).Status
+            (await JoinAsync(new JoinToken(false, later, later.AddHours(1)).Write(Keys))).Status
         );
     }
 
@@ -206,7 +208,7 @@ public sealed class JoinTests : IAsyncLifetime
     }
 
     private string Token() =>
-        new JoinToken(false, DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddHours(1)).Write(_authority);
+        new JoinToken(false, DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddHours(1)).Write(Keys);
 
     private async Task<string> RequestTokenAsync(string body) =>
         (await _host.PostAsync("/api/v2/join-tokens", body, Admin)).Raw.GetProperty("token").GetString()!;

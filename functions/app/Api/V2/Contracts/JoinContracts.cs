@@ -1,3 +1,5 @@
+using Ham4Db.Functions.Configuration;
+
 namespace Ham4Db.Functions.Api;
 
 /// <summary>What a host needs before it joins.</summary>
@@ -24,14 +26,21 @@ internal sealed record JoinHostBody(
 /// <summary>What a host's agent reports about its certificate.</summary>
 /// <param name="CertificateExpiresAt">When it expires; null to request a new one.</param>
 /// <param name="WantsProof">Its server refuses the accounts, so the manager is to test them on the primary.</param>
-internal sealed record HostReportBody(DateTimeOffset? CertificateExpiresAt = null, bool? WantsProof = null);
+/// <param name="Trusts">The hash of the CA certificates that it and its server have loaded; null while they are loading any.</param>
+/// <param name="IssuedBy">The hash of the CA certificates above its own; null at the same times.</param>
+internal sealed record HostReportBody(
+    DateTimeOffset? CertificateExpiresAt = null,
+    bool? WantsProof = null,
+    string? Trusts = null,
+    string? IssuedBy = null
+);
 
 /// <summary>The settings of a host's agent.</summary>
 /// <param name="Certificate">A new certificate; null if the present one stays.</param>
 /// <param name="Managers">The URLs of the managers.</param>
 /// <param name="UsesTls">Replication verifies the source's certificate.</param>
 /// <param name="Logins">The accounts of the host's cluster; empty if it is in none.</param>
-/// <param name="Authority">The CA's certificates, which change when its operator renews them.</param>
+/// <param name="Authority">The CA's certificates, which change when its operator renews or replaces them.</param>
 /// <param name="AreLoginsProven">The manager was asked to test the accounts, and the primary has accepted them.</param>
 internal sealed record HostSettingsView(
     string? Certificate,
@@ -58,7 +67,28 @@ internal sealed record JoinManagerBody(string? Token, string? Name);
 /// <param name="Secret">The key that encrypts stored passwords.</param>
 /// <param name="Storage">The address of the store.</param>
 /// <param name="Configuration">This manager's configuration file; null unless 'ham4db init' has set the manager up.</param>
-internal sealed record ManagerSecretsView(string AuthorityKey, string Secret, string Storage, string? Configuration);
+/// <param name="Next">The keys that are replacing these; null for none.</param>
+/// <param name="TokenSalt">With the newest secret, it yields the administrator's token.</param>
+/// <param name="Ports">What a manager must be able to connect to.</param>
+internal sealed record ManagerSecretsView(
+    string AuthorityKey,
+    string Secret,
+    string Storage,
+    string? Configuration,
+    NextKeys? Next,
+    string? TokenSalt,
+    IReadOnlyList<NeededPort>? Ports
+);
+
+/// <summary>A port of a server, an agent or a router.</summary>
+/// <param name="Host">Its host.</param>
+/// <param name="Port">Its number.</param>
+internal sealed record NeededPort(string Host, int Port);
+
+/// <summary>The progress of 'ham4db rotate-keys' on one manager.</summary>
+/// <param name="Stage">Its stage.</param>
+/// <param name="Awaited">What must happen before it takes the next one.</param>
+internal sealed record KeysView(KeyStage Stage, IReadOnlyList<string> Awaited);
 
 /// <summary>An HAProxy that joins.</summary>
 /// <param name="Token">The join token.</param>

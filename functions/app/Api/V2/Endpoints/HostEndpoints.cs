@@ -18,6 +18,8 @@ internal sealed class HostEndpoints(
     ManagedMembers members
 ) : IEndpointGroup
 {
+    private const int HashLength = 32;
+
     public void Map(RouteGroupBuilder group)
     {
         group
@@ -40,6 +42,9 @@ internal sealed class HostEndpoints(
         group
             .MapDelete("/join-tokens", RevokeTokensAsync)
             .Named("RevokeJoinTokens", "Revokes every join token that has been made so far.", EndpointDoc.NoContent);
+        group
+            .MapGet("/keys", DescribeKeysAsync)
+            .Named("GetKeys", "How far this manager has come in replacing its CA and its secret.");
         group
             .MapPost("/host-reports", ReportAsync)
             .Named(
@@ -188,6 +193,15 @@ internal sealed class HostEndpoints(
         return TypedResults.NoContent();
     }
 
+    private async Task<JsonHttpResult<KeysView>> DescribeKeysAsync(CancellationToken cancellationToken)
+    {
+        var settings = await enrollment.ReadSharedAsync(cancellationToken);
+        return TypedResults.Json(
+            new KeysView(enrollment.Keys.Stage, KeyRotation.FindAwaited(enrollment.Keys, settings)),
+            V2Json.Options
+        );
+    }
+
     private async Task<JsonHttpResult<HostSettingsView>> ReportAsync(
         HttpContext context,
         CancellationToken cancellationToken
@@ -206,16 +220,21 @@ internal sealed class HostEndpoints(
             throw OperationException.Refused("Only the agent of a joined host can fetch its settings.");
         }
 
+        if (body is { Trusts: { Length: HashLength } trusts, IssuedBy: { Length: HashLength } issuedBy })
+        {
+            await joining.RecordKeysAsync(host, trusts, issuedBy, cancellationToken);
+        }
+
         var cluster = settings.ClusterOf(host.Name);
-        var secret = enrollment.Authority.Secrets;
+        var secret = enrollment.Keys.Secrets;
         var spare = LoginsOf(host, ClusterAccounts.Decrypt(cluster?.SpareAccounts, secret))
             .Select(login => login with { Use = "spare" });
         var view = new HostSettingsView(
-            await joining.RenewAsync(host, body.CertificateExpiresAt, cancellationToken),
+            await joining.RenewAsync(host, body.CertificateExpiresAt, body.IssuedBy, cancellationToken),
             enrollment.ManagerUrls,
             cluster?.UsesTls == true,
             [.. LoginsOf(host, ClusterAccounts.Decrypt(cluster?.Accounts, secret)), .. spare],
-            enrollment.Authority.Pem,
+            enrollment.Keys.Trusted,
             body.WantsProof == true
                 && await members.ProbeAsync(cluster?.Hosts ?? [], cancellationToken)
                     is { Primary.IsLastCheckValid: true }

@@ -12,6 +12,7 @@ internal sealed class JoinEndpoints(
     Enrollment enrollment,
     HostJoining hosts,
     RouterJoining routers,
+    ManagedMembers members,
     Audit audit,
     Ham4DbOptions options
 ) : IEndpointGroup
@@ -51,7 +52,7 @@ internal sealed class JoinEndpoints(
             : throw OperationException.Invalid($"{name} must be from 1 to {ushort.MaxValue - 1}.");
 
     private JsonHttpResult<JoinView> Describe() =>
-        TypedResults.Json(new JoinView(enrollment.Authority.Pem, enrollment.ManagerUrls), V2Json.Options);
+        TypedResults.Json(new JoinView(enrollment.Keys.Trusted, enrollment.ManagerUrls), V2Json.Options);
 
     private async Task<JsonHttpResult<HostSettingsView>> JoinHostAsync(
         HttpContext context,
@@ -77,7 +78,7 @@ internal sealed class JoinEndpoints(
         var certificate = await hosts.JoinHostAsync(body.Token, host, cancellationToken);
         await AuditAsync(context, $"The database host {host.Name} has joined.");
         return TypedResults.Json(
-            new HostSettingsView(certificate, enrollment.ManagerUrls, UsesTls: false, [], enrollment.Authority.Pem),
+            new HostSettingsView(certificate, enrollment.ManagerUrls, UsesTls: false, [], enrollment.Keys.Trusted),
             V2Json.Options
         );
     }
@@ -92,10 +93,13 @@ internal sealed class JoinEndpoints(
         await AuditAsync(context, $"The manager {body.Name} has received the CA's key.");
         return TypedResults.Json(
             new ManagerSecretsView(
-                enrollment.Authority.KeyPem,
-                enrollment.Authority.Secret,
+                enrollment.Keys.Present.KeyPem,
+                enrollment.Keys.Present.Secret,
                 options.Storage,
-                await ReadConfigurationAsync(cancellationToken)
+                await ReadConfigurationAsync(cancellationToken),
+                enrollment.Keys.Pending,
+                enrollment.Keys.TokenSalt,
+                await ListPortsAsync(cancellationToken)
             ),
             V2Json.Options
         );
@@ -127,6 +131,28 @@ internal sealed class JoinEndpoints(
             [.. options.Stored.HostsBeside(entry.Cluster.Hosts).Select(host => $"{host.Key}")]
         ));
         return TypedResults.Json<IReadOnlyList<RoutedClusterView>>([.. views], V2Json.Options);
+    }
+
+    // A host that is down must not keep a failed manager from being replaced.
+    private async Task<List<NeededPort>> ListPortsAsync(CancellationToken cancellationToken)
+    {
+        List<NeededPort> ports = [];
+        foreach (var cluster in options.Stored.Clusters)
+        {
+            var topology = await members.ProbeAsync(cluster.Hosts, cancellationToken);
+            var running = options
+                .Stored.HostsBeside(cluster.Hosts)
+                .Where(host => topology?.Members.GetValueOrDefault(host.Key) is not { IsLastCheckValid: false });
+            ports.AddRange(
+                running.SelectMany(
+                    host => new[] { host.Port, HostJoining.AgentPort },
+                    (host, port) => new NeededPort(host.Name, port)
+                )
+            );
+            ports.AddRange(cluster.Routers.Select(router => new NeededPort(router.Host, router.AdminPort)));
+        }
+
+        return [.. ports.Distinct()];
     }
 
     // The packages keep the file beside the CA's directory.

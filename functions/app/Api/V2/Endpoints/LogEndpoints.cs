@@ -71,14 +71,21 @@ internal sealed class LogEndpoints(
             return Secrets.Of(options);
         }
 
-        var authority = enrollment.Authority;
+        var keys = enrollment.Keys;
         var passwords = options
             .Stored.Clusters.SelectMany(cluster => new[] { cluster.Accounts, cluster.SpareAccounts })
-            .Select(encrypted => ClusterAccounts.Decrypt(encrypted, authority.Secrets))
+            .Select(encrypted => ClusterAccounts.Decrypt(encrypted, keys.Secrets))
             .OfType<ClusterAccounts>()
             .SelectMany(accounts =>
                 new[] { accounts.ManagerPassword, accounts.AgentPassword, accounts.ReplicaPassword }
             );
-        return [.. Secrets.Of(options), .. passwords, authority.Secret, authority.Secrets.AdminToken];
+        return
+        [
+            .. Secrets.Of(options),
+            .. passwords,
+            keys.Present.Secret,
+            (keys.Next ?? keys.Present).Secret,
+            keys.AdminToken,
+        ];
     }
 }

@@ -33,6 +33,12 @@ public sealed record JoinedHost : StoredRecord
     /// <summary>When this manager last revoked all join tokens (UTC); null if it never has.</summary>
     public DateTimeOffset? TokensRevokedAt { get; init; }
 
+    /// <summary>The hash of the CA certificates that it accepts; empty if it has not said.</summary>
+    public string Trusts { get; init; } = "";
+
+    /// <summary>The hash of the CA certificates above its own; empty if it has not said.</summary>
+    public string IssuedBy { get; init; } = "";
+
     /// <summary>Whether it is a manager.</summary>
     public bool IsManager => ManagerUrl.Length > 0;
 

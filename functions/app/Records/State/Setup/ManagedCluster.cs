@@ -62,4 +62,8 @@ public sealed record ManagedCluster : StoredRecord, ILongWork<ManagedCluster>
 /// <param name="Fingerprint">The SHA-256 of the only certificate with which it is accepted.</param>
 /// <param name="JoinedAt">When it was added (UTC).</param>
 public sealed record JoinedRouter(string Host, int Port, int AdminPort, string Fingerprint, DateTimeOffset JoinedAt)
-    : StoredRecord;
+    : StoredRecord
+{
+    /// <summary>The hash of the CA certificates that it accepts; empty if it is not known.</summary>
+    public string Trusts { get; init; } = "";
+}
