@@ -21,9 +21,10 @@ internal static class HostCommands
                 ["server", "start"] => await RootHelper.ControlAsync(SetupStep.SetupStart),
                 ["server", "stop"] => await RootHelper.ControlAsync(SetupStep.SetupStop),
                 ["helper", var name, var unit, var socket, var optionFile] => await RootHelper.ServeAsync(
-                    new MySqlSetup(new(name, unit, socket, optionFile))
+                    new MySqlSetup(new(name, unit, socket, optionFile)),
+                    unit
                 ),
-                ["helper", var unit] => await RootHelper.ServeAsync(new PostgreSqlUnit(unit)),
+                ["helper", var unit] => await RootHelper.ServeAsync(new PostgreSqlUnit(unit), unit),
                 _ => null,
             };
         }

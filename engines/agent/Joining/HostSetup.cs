@@ -16,7 +16,7 @@ internal sealed class HostSetup(
     IServerSetup? server = null
 ) : IDisposable
 {
-    private const uint Revision = 2;
+    private const uint Revision = 3;
 
     private readonly SemaphoreSlim _turn = new(1);
 
@@ -46,6 +46,8 @@ internal sealed class HostSetup(
                 return await ReturnFromPauseAsync(request, cancellationToken);
             case not (SetupStep.SetupSurvey or SetupStep.SetupPreviewSettings) when pause.IsActive:
                 return new() { Problems = { PauseFile.Reason } };
+            case var step when HostUpdate.Handles(step):
+                return await UpdateHostAsync(request, cancellationToken);
             case SetupStep.SetupStart or SetupStep.SetupStop:
                 return new() { Problems = { "Servers are started and stopped with Act, which checks the epoch." } };
             case SetupStep.SetupDropAccounts
@@ -101,6 +103,13 @@ internal sealed class HostSetup(
     }
 
     public void Dispose() => _turn.Dispose();
+
+    // A host that is shutting down stops the helper before the agent.
+    private static async Task<SetupAnswer> UpdateHostAsync(SetupRequest request, CancellationToken cancellationToken)
+    {
+        var answer = await new RootHelper().RunAsync(request, cancellationToken);
+        return answer.Problems is [RootHelper.Silence] ? new() { Awaited = RootHelper.Silence } : answer;
+    }
 
     private async Task<SetupAnswer> ReturnFromPauseAsync(SetupRequest request, CancellationToken cancellationToken)
     {

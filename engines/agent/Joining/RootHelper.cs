@@ -6,8 +6,8 @@ using Ham4Db.Agent.Protocol;
 namespace Ham4Db.Agent.Joining;
 
 /// <summary>
-/// The agent has no privileges, but it needs root for the server's unit, and for the option files and the root account
-/// of MySQL and MariaDB. systemd starts this helper for each connection to a socket that only the server's account can open, so
+/// The agent has no privileges, but it needs root for the server's unit, for the host's update, and for the option files
+/// and the root account of MySQL and MariaDB. systemd starts this helper for each connection to a socket that only the server's account can open, so
 /// neither polkit nor sudo is needed. It takes only the fixed steps of <see cref="SetupStep"/>.
 /// </summary>
 /// <remarks>
@@ -18,11 +18,13 @@ internal sealed class RootHelper : IServerSetup
 {
     public const string SocketPath = "/run/ham4db-agent-helper.sock";
     public const string Unit = "ham4db-agent-helper";
+    public const string Silence =
+        $"The agent's helper does not respond. Check 'systemctl status {Unit}.socket', or repeat 'ham4db-agent join'.";
 
     private static readonly TimeSpan Limit = TimeSpan.FromHours(1);
 
     /// <summary>Answers one request from standard input. The arguments come from the helper's unit, which only root can change.</summary>
-    public static async Task<int> ServeAsync(IServerSetup server)
+    public static async Task<int> ServeAsync(IServerSetup server, string serverUnit)
     {
         await using var input = Console.OpenStandardInput();
         await using var output = Console.OpenStandardOutput();
@@ -31,7 +33,8 @@ internal sealed class RootHelper : IServerSetup
         {
             var request = ReadRequest(input);
             SetupNames.Check(request);
-            answer = await server.RunAsync(request, CancellationToken.None);
+            var target = HostUpdate.Handles(request.Step) ? new HostUpdate(serverUnit) : server;
+            answer = await target.RunAsync(request, CancellationToken.None);
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
@@ -66,13 +69,7 @@ internal sealed class RootHelper : IServerSetup
         }
         catch (Exception exception) when (exception is SocketException or IOException)
         {
-            return new()
-            {
-                Problems =
-                {
-                    $"The agent's helper does not respond. Check 'systemctl status {Unit}.socket', or repeat 'ham4db-agent join'.",
-                },
-            };
+            return new() { Problems = { Silence } };
         }
     }
 

@@ -52,13 +52,19 @@ public static class RestartRules
             .Compare(primary with { Key = key, StandbyLimits = start?.StandbyLimits }, primary)
             .FirstOrDefault();
 
+    /// <summary>Whether a former primary has an older major version than its successor. The cluster is not healthy before its turn.</summary>
+    public static bool AwaitsUpgrade(ClusterTopology topology, InstanceKey key) =>
+        topology.Primary is { IsLastCheckValid: true, IsDemoted: false } primary
+        && topology.Members.GetValueOrDefault(key) is { IsDemoted: true, Snapshot.IsReplica: false } former
+        && ReplicationCompatibility.CompareVersions(former.Snapshot.MajorVersion, primary.Snapshot.MajorVersion) < 0;
+
     /// <summary>Requires that the cluster keeps its primary and its durability without a replica.</summary>
     public static string? CheckStop(ClusterTopology topology, InstanceKey replica)
     {
         if (
             topology.Primary is not { } primary
             || primary.Key == replica
-            || !topology.Members[replica].Snapshot.IsReplica
+            || !(topology.Members[replica].Snapshot.IsReplica || AwaitsUpgrade(topology, replica))
         )
         {
             return $"{replica} is not a replica.";

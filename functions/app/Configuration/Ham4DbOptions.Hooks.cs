@@ -54,7 +54,7 @@ public sealed partial record Ham4DbOptions
     [OptionRule(Command = true, Secret = true)]
     public IReadOnlyList<string> RollingRestartProcesses { get; init; } = [];
 
-    /// <summary>How long a rolling restart waits for a hook, an agent or a healthy cluster.</summary>
+    /// <summary>How long a rolling restart waits for a hook, a host's update, an agent or a healthy cluster.</summary>
     [OptionRule(Min = 1, Max = 86_400)]
     public int RollingRestartTimeoutSeconds { get; init; } = 600;
 

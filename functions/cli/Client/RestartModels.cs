@@ -1,6 +1,11 @@
 namespace Ham4Db.Cli.Client;
 
-internal sealed record RestartStepModel(string Action, InstanceAddress Instance);
+internal sealed record RestartStepModel(
+    string Action,
+    InstanceAddress Instance,
+    bool Updates = false,
+    bool Reboots = false
+);
 
 internal sealed record RestartModel(
     string Uid,

@@ -24,14 +24,19 @@ internal static class RollingRestartCommand
             Description = "Follow the latest rolling restart instead of starting one.",
         };
         var cancel = new Option<bool>("--cancel") { Description = "End the running restart before the next server." };
+        var update = new Option<bool>("--update")
+        {
+            Description = "Run each host's /etc/ham4db/update as root while its server is down.",
+        };
+        var reboot = new Option<bool>("--reboot") { Description = "Like --update, and then reboot each host." };
         return ClientCommand.Create(
             Name,
             "Restart the replicas one at a time, switch over, and restart the old primary.",
             environment,
-            [clusters, dryRun, status, cancel],
+            [clusters, update, reboot, dryRun, status, cancel],
             async (run, cancellationToken) =>
             {
-                Func<CommandRun, string, CancellationToken, Task> action = (
+                Func<CommandRun, Target, CancellationToken, Task> action = (
                     run.Parsed.GetValue(dryRun),
                     run.Parsed.GetValue(status),
                     run.Parsed.GetValue(cancel)
@@ -43,66 +48,87 @@ internal static class RollingRestartCommand
                     (false, false, true) => CancelAsync,
                     _ => throw new CliException(ExitCodes.Usage, "Use only one of --dry-run, --status and --cancel."),
                 };
-                foreach (var id in await ResolveAsync(run, run.Parsed.GetRequiredValue(clusters), cancellationToken))
+                var extra =
+                    run.Parsed.GetValue(reboot) ? "reboot=true"
+                    : run.Parsed.GetValue(update) ? "update=true"
+                    : null;
+                var hints = run.Parsed.GetRequiredValue(clusters);
+                foreach (var target in await ResolveAsync(run, hints, cancellationToken))
                 {
-                    await action(run, id, cancellationToken);
+                    await action(run, target with { Extra = extra }, cancellationToken);
                 }
             }
         );
     }
 
     // A mistyped name must fail before the first server is stopped.
-    private static async Task<IEnumerable<string>> ResolveAsync(
+    private static async Task<IEnumerable<Target>> ResolveAsync(
         CommandRun run,
         string[] hints,
         CancellationToken cancellationToken
     )
     {
-        List<string> ids = [];
+        List<Target> targets = [];
         foreach (var hint in hints)
         {
             var detail = await run.Api.ReadAsync<ClusterDetailModel>(
                 ApiClient.Path("v2", "clusters", hint),
                 cancellationToken
             );
-            ids.Add(detail.Cluster.ClusterId);
+            var (id, alias) = (detail.Cluster.ClusterId, detail.Cluster.Alias);
+            targets.Add(new(id, hint == alias ? alias : id));
         }
 
-        return ids.Distinct();
+        return targets.DistinctBy(target => target.Id);
     }
 
-    private static string PathOf(string id) => ApiClient.Path("v2", "clusters", id, Name);
-
-    private static async Task PlanAsync(CommandRun run, string id, CancellationToken cancellationToken)
+    private static async Task PlanAsync(CommandRun run, Target target, CancellationToken cancellationToken)
     {
-        var answer = await run.PostAsync(PathOf(id) + "?dryRun=true", "{}", "Checking", cancellationToken);
-        var plan = answer.Read<RestartModel>();
-        await run.ShowAsync(answer, _ => run.Print(ListSteps(plan)));
+        var answer = await CheckAsync(run, target, cancellationToken);
+        await run.ShowAsync(answer, _ => run.Print(ListSteps(answer.Read<RestartModel>())));
     }
 
-    private static async Task CancelAsync(CommandRun run, string id, CancellationToken cancellationToken)
+    private static async Task<ApiAnswer> CheckAsync(CommandRun run, Target target, CancellationToken cancellationToken)
     {
-        var answer = await run.PostAsync(PathOf(id) + "/cancel", "{}", "Canceling", cancellationToken);
-        await run.ShowAsync(answer, _ => run.Print($"The rolling restart of {id} ends before the next server."));
+        var answer = await run.PostAsync(target.PathWith("dryRun=true"), "{}", "Checking", cancellationToken);
+        return target.Extra is null || answer.Read<RestartModel>().Steps.Any(step => step.Updates)
+            ? answer
+            : throw new CliException(ExitCodes.Refused, "The manager is too old to update hosts. Upgrade it first.");
     }
 
-    private static async Task StartAsync(CommandRun run, string id, CancellationToken cancellationToken)
+    private static async Task CancelAsync(CommandRun run, Target target, CancellationToken cancellationToken)
     {
-        await run.PostAsync(PathOf(id), "{}", "Checking", cancellationToken);
-        run.Print($"The restart continues if this command ends. To follow it again: ham4db {Name} {id} --status");
-        await FollowAsync(run, id, cancellationToken);
+        var answer = await run.PostAsync(target.Path + "/cancel", "{}", "Canceling", cancellationToken);
+        await run.ShowAsync(answer, _ =>
+            run.Print($"The rolling restart of {target.Label} ends before the next server.")
+        );
     }
 
-    private static async Task FollowAsync(CommandRun run, string id, CancellationToken cancellationToken)
+    private static async Task StartAsync(CommandRun run, Target target, CancellationToken cancellationToken)
     {
-        var first = await run.Api.GetAsync(PathOf(id), cancellationToken);
-        var last = await new WorkFollower(run, PathOf(id)).FollowAsync<RestartModel>(
+        // An older manager would ignore the parameter, and only restart.
+        if (target.Extra is not null)
+        {
+            await CheckAsync(run, target, cancellationToken);
+        }
+
+        await run.PostAsync(target.PathWith(null), "{}", "Checking", cancellationToken);
+        run.Print(
+            $"The restart continues if this command ends. To follow it again: ham4db {Name} {target.Label} --status"
+        );
+        await FollowAsync(run, target, cancellationToken);
+    }
+
+    private static async Task FollowAsync(CommandRun run, Target target, CancellationToken cancellationToken)
+    {
+        var first = await run.Api.GetAsync(target.Path, cancellationToken);
+        var last = await new WorkFollower(run, target.Path).FollowAsync<RestartModel>(
             first,
             ProgressOf,
             cancellationToken
         );
         await run.ShowAsync(last, _ => { });
-        ShowEnd(run, last.Read<RestartModel>());
+        ShowEnd(run, target.Label, last.Read<RestartModel>());
     }
 
     private static WorkProgress ProgressOf(RestartModel restart) =>
@@ -112,15 +138,15 @@ internal static class RollingRestartCommand
             ListSteps(restart).Take(restart.Completed + 1)
         );
 
-    private static void ShowEnd(CommandRun run, RestartModel restart)
+    private static void ShowEnd(CommandRun run, string label, RestartModel restart)
     {
         if (restart.State != "succeeded")
         {
             var outcome = restart.State == "failed" ? $"failed. {restart.Message}" : "was canceled.";
-            throw new CliException(ExitCodes.Failed, $"The rolling restart of {restart.ClusterId} {outcome}");
+            throw new CliException(ExitCodes.Failed, $"The rolling restart of {label} {outcome}");
         }
 
-        run.Print($"Every server of {restart.ClusterId} was restarted.");
+        run.Print($"Every server of {label} was restarted.");
     }
 
     private static IEnumerable<string> ListSteps(RestartModel restart) =>
@@ -131,10 +157,23 @@ internal static class RollingRestartCommand
         {
             "check" => "Wait until the cluster is healthy.",
             "stop" => $"Stop {step.Instance}.",
+            "hook" when step.Reboots => $"Update and reboot the host of {step.Instance}.",
+            "hook" when step.Updates => $"Update the host of {step.Instance}.",
             "hook" => $"Run the hooks for {step.Instance}.",
             "start" => $"Start {step.Instance}.",
             "resume" => $"Wait until {step.Instance} replicates.",
             "switchover" => $"Switch over from {step.Instance} to a replica.",
             _ => $"{step.Action} {step.Instance}",
         };
+
+    /// <param name="Id">A cluster's ID.</param>
+    /// <param name="Label">Its alias if the operator has typed that. Any other name may change with the primary.</param>
+    /// <param name="Extra">The parameter that asks for the hosts' updates; null for none.</param>
+    private sealed record Target(string Id, string Label, string? Extra = null)
+    {
+        public string Path => ApiClient.Path("v2", "clusters", Id, Name);
+
+        public string PathWith(string? parameter) =>
+            $"{Path}?{string.Join('&', new[] { parameter, Extra }.OfType<string>())}".TrimEnd('?');
+    }
 }

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Health;
 using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Work;
@@ -56,6 +57,7 @@ internal sealed class RestartDriver(
             RestartAction.Check => CheckAsync(run),
             RestartAction.Switchover => SwitchOverAsync(run),
             RestartAction.Stop => CompleteAsync(run, server.StopAsync(run)),
+            RestartAction.Hook when run.Step.Updates => CompleteAsync(run, server.UpdateHostAsync(run)),
             RestartAction.Hook => CompleteAsync(run, server.RunHooksAsync(run)),
             RestartAction.Start => CompleteAsync(run, server.StartAsync(run)),
             _ => CompleteAsync(run, server.ResumeAsync(run)),
@@ -72,10 +74,15 @@ internal sealed class RestartDriver(
                 return null;
             }
 
-            // The configuration may have changed since the plan.
-            var problem = await checks.FindProblemAsync(view, run.Cancellation);
             var stopsNext =
                 run.Restart.Steps.ElementAtOrDefault(run.Restart.Completed + 1) is { Action: RestartAction.Stop };
+            if (stopsNext && RestartRules.AwaitsUpgrade(view.Topology, run.Step.Instance))
+            {
+                return null;
+            }
+
+            // The configuration may have changed since the plan.
+            var problem = await checks.FindProblemAsync(view, run.Cancellation);
             return problem is null && stopsNext
                 ? await checks.CheckStartAsync(view.Topology, run.Step.Instance, run.Cancellation)
                 : problem;

@@ -18,6 +18,7 @@ internal sealed class ServerRestart(
     EngineRegistry engines,
     AgentDirectory agents,
     HookShell shell,
+    HostUpdates updates,
     Ham4DbOptions options,
     TimeProvider time
 )
@@ -33,6 +34,7 @@ internal sealed class ServerRestart(
         // An agent completes a restart even if the manager is lost with its store. A recovery starts an openGauss standby.
         var staysDown =
             HookCatalog.Of(options, HookCatalog.RollingRestart).Any()
+            || run.Restart.Steps.Any(step => step.Updates)
             || run.Step.Instance.Engine == DatabaseEngine.OpenGauss;
         var command = staysDown ? InstanceCommand.Stop : InstanceCommand.Restart;
         await run.RepeatAsync(async () =>
@@ -82,6 +84,12 @@ internal sealed class ServerRestart(
                 throw OperationException.Refused($"{instance.Key} was not started again. {result.Description}");
             }
         }
+    }
+
+    public async Task UpdateHostAsync(RestartRun run)
+    {
+        await BeginDowntimeAsync(run);
+        await updates.RunAsync(run);
     }
 
     public async Task StartAsync(RestartRun run)

@@ -13,6 +13,7 @@ internal static class SetupServices
             .AddSingleton<RouterJoining>()
             .AddSingleton<OwnedDatabases>()
             .AddSingleton<SetupAgents>()
+            .AddSingleton<HostUpdates>()
             .AddSingleton<PortSurvey>()
             .AddSingleton<HostSurvey>()
             .AddSingleton<ManagedMembers>()

@@ -13,12 +13,15 @@ internal sealed class RollingRestartEndpoints(
     FleetLookup lookup,
     FleetStore store,
     RestartChecks checks,
+    HostUpdates updates,
     RestartRequests requests,
     WorkRunner<RollingRestart> runner,
     Audit audit
 ) : IEndpointGroup
 {
     private const string Route = "/clusters/{id}/rolling-restart";
+    private const string Update = "update";
+    private const string Reboot = "reboot";
 
     public void Map(RouteGroupBuilder group)
     {
@@ -28,7 +31,7 @@ internal sealed class RollingRestartEndpoints(
             .Named(
                 "StartRollingRestart",
                 "Restarts every server, the primary last, or returns the restart that is running. dryRun only plans.",
-                new() { Query = [DryRun.Query] }
+                new() { Query = [DryRun.Query, Update, Reboot] }
             );
         group
             .MapPost(Route + "/cancel", CancelAsync)
@@ -57,15 +60,23 @@ internal sealed class RollingRestartEndpoints(
     )
     {
         var isDryRun = DryRun.IsAsked(context.Request);
+        var reboots = QueryFlag.IsSet(context.Request, Reboot);
+        var isUpdate = QueryFlag.IsSet(context.Request, Update) || reboots;
         var cluster = await lookup.FindClusterAsync(id, EngineSegment.Of(context), cancellationToken);
         var latest = await store.Restarts.FindAsync(cluster.ClusterId, cancellationToken);
         if (latest is { State: RestartState.Running })
         {
-            return Show(latest);
+            return !isUpdate || latest.Steps.Any(step => step.Updates && (step.Reboots || !reboots))
+                ? Show(latest)
+                : throw new OperationException(
+                    OperationError.Conflict,
+                    "Another kind of rolling restart is running. Wait for its end, or cancel it."
+                );
         }
 
         var caller = context.Caller();
         var plan = await checks.PlanAsync(cluster.ClusterId, caller.Actor, cancellationToken);
+        plan = isUpdate ? await updates.AddAsync(plan, reboots, cancellationToken) : plan;
         if (isDryRun)
         {
             return Show(plan);
@@ -79,7 +90,9 @@ internal sealed class RollingRestartEndpoints(
                 plan.ClusterId,
                 plan.Primary,
                 caller,
-                "A rolling restart was requested."
+                isUpdate
+                    ? "A rolling restart with the hosts' updates was requested."
+                    : "A rolling restart was requested."
             );
         }
 

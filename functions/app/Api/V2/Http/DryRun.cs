@@ -10,11 +10,5 @@ internal static class DryRun
 
     /// <summary>Whether it does.</summary>
     /// <exception cref="OperationException">It says neither true nor false: then it must not be done.</exception>
-    public static bool IsAsked(HttpRequest request) =>
-        request.Query[Query].ToString() is { Length: > 0 } text
-        && (
-            bool.TryParse(text, out var asked)
-                ? asked
-                : throw OperationException.Invalid($"'{text}' is not a valid {Query}; use true or false.")
-        );
+    public static bool IsAsked(HttpRequest request) => QueryFlag.IsSet(request, Query);
 }

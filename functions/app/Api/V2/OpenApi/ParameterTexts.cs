@@ -32,6 +32,8 @@ internal static class ParameterTexts
         ["code"] = ("Only this finding.", "DeadPrimary"),
         ["all"] = ("true: include healthy instances.", "false"),
         ["login"] = ("false: do not log in with the replication account.", "true"),
+        ["update"] = ("true: each agent runs its host's /etc/ham4db/update while the server is down.", "true"),
+        ["reboot"] = ("true: the same, and then each host reboots.", "true"),
         ["format"] = ("json, or text for a drawing.", "json"),
         ["attempts"] = ("true: also the attempts that another recovery of their incident has superseded.", "true"),
         ["unacknowledged"] = ("true: only recoveries that have ended and are not acknowledged.", "true"),
