@@ -7,6 +7,19 @@ public sealed class RestoreTests(Supplies supplies)
 {
     private const string CountNotes = "SELECT count(*) FROM notes";
 
+    // The backup's directory has the group root, as after "chown -R postgres", so Debian runs the server in that group.
+    private const string RestorePostgreSql = """
+        systemctl stop postgresql@17-main
+        rm -r /var/lib/postgresql/17/main && cp -a /srv/other /var/lib/postgresql/17/main
+        systemctl start postgresql@17-main
+        """;
+
+    private const string RestoreMariaDb = """
+        systemctl stop mariadb && rm -r /var/lib/mysql
+        mariadb-backup --copy-back --target-dir=/srv/other --datadir=/var/lib/mysql && chown -R mysql: /var/lib/mysql
+        systemctl start mariadb
+        """;
+
     // MariaDB's target has whole seconds, and an insert begins before it commits.
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
 
@@ -77,22 +90,50 @@ public sealed class RestoreTests(Supplies supplies)
         await AssertNotesAsync(lab, shop, "3");
     }
 
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_cluster_takes_the_data_of_another_and_keeps_its_managers(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { WaitsForever = true };
+        await lab.AddAsync(["m1", "lb1", "db4", .. shop.Servers]);
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+        await lab.RunAsync("db4", BackUpStranger(lab, shop.Password));
+
+        await shop.RunAsync("m1", "ham4db pause shop --reason refresh --hold-applications");
+        await lab.RunAsync("db2", lab.IsPostgreSql ? RestorePostgreSql : RestoreMariaDb);
+        shop.DiscardSince(DateTimeOffset.UnixEpoch);
+        await shop.SurviveAsync("resume", () => shop.RunAsync("m1", "ham4db resume shop --from db2 --confirm"));
+
+        await AssertNotesAsync(lab, shop, "3");
+        await shop.SurviveAsync("failover", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
+    private static string BackUpStranger(Lab lab, string password)
+    {
+        const string Tables =
+            "CREATE TABLE orders (id BIGINT PRIMARY KEY); CREATE TABLE notes (id INT PRIMARY KEY); INSERT INTO notes VALUES (1), (2), (3)";
+        return lab.IsPostgreSql
+            ? $"""
+                cd /; install -d -o postgres -m 700 /srv/other
+                runuser -u postgres -- psql -q -c "CREATE ROLE shop LOGIN PASSWORD '{password}'" -c 'CREATE DATABASE shop OWNER shop'
+                runuser -u postgres -- psql -q shop -c 'SET ROLE shop' -c '{Tables}'
+                runuser -u postgres -- pg_basebackup -D /srv/other -c fast
+                """
+            : $"""
+                mariadb -e "CREATE DATABASE shop; GRANT ALL ON shop.* TO shop IDENTIFIED BY '{password}'; USE shop; {Tables}"
+                mariadb-backup --backup --target-dir=/srv/other && mariadb-backup --prepare --target-dir=/srv/other
+                """;
+    }
+
     private static string DetachStandby =>
         """cd /; runuser -u postgres -- psql -q -c "ALTER SYSTEM SET primary_conninfo = ''" -c 'SELECT pg_reload_conf(), pg_sleep(1)'""";
 
     /// <summary>Runs blocks of the manual, in which db1 stands for the primary.</summary>
-    private static async Task FollowAsync(Shop shop, string primary, string time, params string[] labels)
-    {
-        foreach (var (prompt, line) in Manual.CommandsOf("restore.md", labels))
-        {
-            var command = line.Replace("TIME", time, StringComparison.Ordinal)
-                .Replace("db1", primary, StringComparison.Ordinal);
-            foreach (var host in prompt == "db*" ? shop.Servers : [prompt == "db1" ? primary : prompt])
-            {
-                await shop.RunAsync(host, command);
-            }
-        }
-    }
+    private static Task<string> FollowAsync(Shop shop, string primary, string time, params string[] labels) =>
+        shop.FollowAsync("restore.md", labels, text =>
+            text.Replace("TIME", time, StringComparison.Ordinal).Replace("db1", primary, StringComparison.Ordinal)
+        );
 
     /// <returns>The last good moment.</returns>
     private static async Task<DateTimeOffset> DeleteByMistakeAsync(Lab lab, string primary)

@@ -18,6 +18,8 @@ public sealed class Supplies : IAsyncLifetime
     private const string Applications =
         "python3-django python3-mysqldb python3-psycopg mediawiki php-cli php-mysql php-pgsql";
 
+    private const string Patroni = "patroni etcd-server python3-etcd";
+
     private readonly TemporaryFolder _work = new();
 
     /// <summary>The directory of the hosts with Debian 13.</summary>
@@ -41,7 +43,7 @@ public sealed class Supplies : IAsyncLifetime
         await AddImageAsync(
             Folder,
             "trixie",
-            LongMatrix.IsWanted ? $"postgresql pgbackrest sqlite3 python3 curl {Applications}" : ""
+            LongMatrix.IsWanted ? $"postgresql pgbackrest sqlite3 python3 curl {Applications} {Patroni}" : ""
         );
     }
 
@@ -56,6 +58,26 @@ public sealed class Supplies : IAsyncLifetime
         }
 
         return folder;
+    }
+
+    /// <summary>Puts the database servers of Debian 13 in the repository /mnt/trixie.</summary>
+    /// <returns>The directory of hosts with Debian 12.</returns>
+    public async Task<string> AddUpgradeAsync()
+    {
+        var folder = await AddDebian12Async();
+        var (archive, _) = await DebianArchive.FindArchiveAsync("The production test", CancellationToken.None);
+        await RunAsync(
+            $"tests/production/hosts.sh {folder} newer {archive} trixie mariadb-server mariadb-backup postgresql-17"
+        );
+        return folder;
+    }
+
+    /// <summary>No Debian has orchestrator, so HAM4DB_ORCHESTRATOR names its program. It becomes /mnt/orchestrator.</summary>
+    public Task AddOrchestratorAsync()
+    {
+        var program = Environment.GetEnvironmentVariable("HAM4DB_ORCHESTRATOR");
+        Assert.SkipWhen(program is null, "HAM4DB_ORCHESTRATOR names no program.");
+        return RunAsync($"cp {program} {Share}/orchestrator");
     }
 
     /// <summary>Puts the packages of a released commit in /mnt/COMMIT. They are built from the Git history once.</summary>

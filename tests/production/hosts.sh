@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Debian hosts with their own systemd, network and disk, inside this machine. Run it as root.
 #   hosts.sh DIRECTORY image ARCHIVE RELEASE PACKAGE...   builds what the hosts boot from
+#   hosts.sh DIRECTORY newer ARCHIVE RELEASE PACKAGE...   puts what they need for an upgrade to RELEASE in /mnt/RELEASE
 #   hosts.sh DIRECTORY add HOST NUMBER [UNIT]             boots a host at 10.0.0.NUMBER; of the servers, only UNIT runs
 #   hosts.sh DIRECTORY run HOST COMMANDS                  runs shell commands there; /mnt is DIRECTORY/share, and all share /srv
 #   hosts.sh DIRECTORY client COMMANDS                    runs them on the hosts' network, outside any host
 #   hosts.sh DIRECTORY beside PROGRAM ARGUMENT...         runs a program of this machine on that network
 #   hosts.sh DIRECTORY off HOST... | on HOST              a power failure, which loses unflushed data, and a boot
+#   hosts.sh DIRECTORY again HOST                         waits until it has shut itself down, and boots it
 #   hosts.sh DIRECTORY cut HOST | heal HOST               pulls its network cable, and puts it back
 #   hosts.sh DIRECTORY remove                             ends and deletes every host; the image stays
 set -euo pipefail
@@ -24,7 +26,7 @@ do_image() {
     --aptopt='APT::Install-Recommends "false"' --dpkgopt=force-unsafe-io \
     --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' "$2" "$image" "$1"
   truncate --size 0 "$image/etc/machine-id" "$image/etc/resolv.conf"
-  rm -f "$image"/etc/systemd/system/multi-user.target.wants/{apache2,haproxy,mariadb,mediawiki-jobrunner,postgresql}.service
+  rm -f "$image"/etc/systemd/system/multi-user.target.wants/{apache2,etcd,haproxy,mariadb,mediawiki-jobrunner,postgresql}.service
   rm -f "$image"/etc/systemd/system/timers.target.wants/*
   # Each host initializes its own PostgreSQL, as an installation would.
   rm -rf "$image"/etc/postgresql/* "$image"/var/lib/postgresql/*
@@ -34,6 +36,18 @@ do_image() {
   # Hosts share /usr, and get a copy of the rest.
   mv "$image/usr" "$image.usr"
   mkdir "$image/usr"
+}
+
+do_newer() {
+  local folder=$lab/share/$2
+  local options=(-qq -o "Dir::State::status=$image/var/lib/dpkg/status" -o "Dir::State::lists=$lab/lists"
+    -o "Dir::Etc::sourcelist=$lab/newer.list" -o "Dir::Etc::sourceparts=$lab/cache"
+    -o "Dir::Cache=$lab/cache" -o "Dir::Cache::archives=$folder" -o APT::Install-Recommends=false -o APT::Sandbox::User=root)
+  mkdir -p "$folder/partial" "$lab/lists/partial" "$lab/cache"
+  echo "deb $1 $2 main" >"$lab/newer.list"
+  apt-get "${options[@]}" update
+  apt-get "${options[@]}" install --download-only "${@:3}"
+  (cd "$folder" && apt-ftparchive packages . >Packages)
 }
 
 do_add() {
@@ -65,6 +79,12 @@ do_on() {
   done
   cat "$lab/hosts/$1/console" >&2
   return 1
+}
+
+do_again() {
+  until grep -q 'populated 0' "$groups/$1/cgroup.events"; do sleep 0.2; done
+  do_off "$1"
+  do_on "$1"
 }
 
 do_enter() {
