@@ -37,9 +37,6 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
 
     private static string Program => Environment.ProcessPath!;
 
-    private string HelperArguments =>
-        server.IsMySql ? $"{name} {server.Unit} {server.Socket} {OptionFolder}/zz-ham4db.cnf" : server.Unit;
-
     private string? OptionFolder => OptionFolders.Choose(server.Product);
 
     /// <returns>Null if there is none but the package's sample.</returns>
@@ -167,7 +164,8 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
     /// <returns>Whether anything has changed.</returns>
     private async Task<bool> WriteAsync(string hostToken)
     {
-        var hasHelper = server.IsMySql || await PostgreSqlUnit.RunsAsync(server);
+        var unit = server.IsMySql ? server.Unit : await PostgreSqlUnit.FindAsync(server);
+        var hasHelper = unit is not null;
         var isChanged = await SystemSetup.WriteAsync(
             AgentOptionsReader.DefaultFile,
             Configuration(hostToken, hasHelper),
@@ -179,24 +177,24 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             Account(),
             SystemSetup.ForAll
         );
-        if (hasHelper)
+        if (unit is not null)
         {
             isChanged |= await SystemSetup.WriteAsync(
                 $"{Units}/{RootHelper.Unit}.socket",
-                HelperSocket(),
+                HelperSocket(unit),
                 SystemSetup.ForAll
             );
             isChanged |= await SystemSetup.WriteAsync(
                 $"{Units}/{RootHelper.Unit}@.service",
-                HelperService(),
+                HelperService(unit),
                 SystemSetup.ForAll
             );
             await SystemSetup.StartAsync($"{RootHelper.Unit}.socket", restarts: false);
         }
 
-        if (hasHelper && !server.IsMySql)
+        if (unit is not null && !server.IsMySql)
         {
-            isChanged |= await SystemSetup.WriteAsync($"{Units}/{BootUnit}", BootService(), SystemSetup.ForAll);
+            isChanged |= await SystemSetup.WriteAsync($"{Units}/{BootUnit}", BootService(unit), SystemSetup.ForAll);
             await SystemSetup.StartAsync(BootUnit, restarts: false);
         }
 
@@ -285,12 +283,12 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
         return $"# Written by 'ham4db-agent join'.\n[Service]\nUser={user}\nGroup={group}\n{string.Concat(variables)}";
     }
 
-    private string BootService() =>
+    private string BootService(string unit) =>
         $"""
             # Written by 'ham4db-agent join'.
             [Unit]
             Description=Ham4Db agent's guard for a primary whose site may have been replaced
-            Before={server.Unit} ham4db-agent.service
+            Before={unit} ham4db-agent.service
             RequiresMountsFor="{server.DataFolder}"
 
             [Service]
@@ -307,15 +305,15 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
             ExecStart={Program} --at-boot --config {AgentOptionsReader.DefaultFile}
 
             [Install]
-            WantedBy=multi-user.target {server.Unit}
+            WantedBy=multi-user.target {unit}
 
             """;
 
-    private string HelperSocket() =>
+    private string HelperSocket(string unit) =>
         $"""
             # Written by 'ham4db-agent join'.
             [Unit]
-            Description=Ham4Db agent's helper for {server.Unit}
+            Description=Ham4Db agent's helper for {unit}
 
             [Socket]
             ListenStream={RootHelper.SocketPath}
@@ -328,15 +326,18 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
 
             """;
 
-    private string HelperService() =>
+    private string HelperArguments(string unit) =>
+        server.IsMySql ? $"{name} {unit} {server.Socket} {OptionFolder}/zz-ham4db.cnf" : unit;
+
+    private string HelperService(string unit) =>
         $"""
             # Written by 'ham4db-agent join'.
             [Unit]
-            Description=Ham4Db agent's helper for {server.Unit}
+            Description=Ham4Db agent's helper for {unit}
             CollectMode=inactive-or-failed
 
             [Service]
-            ExecStart={Program} helper {HelperArguments}
+            ExecStart={Program} helper {HelperArguments(unit)}
             StandardInput=socket
             StandardError=journal
 

@@ -10,7 +10,10 @@ namespace Ham4Db.Agent.Joining;
 /// <param name="NeedsRestart">The server reads it only at its start.</param>
 /// <param name="Default">Its value if no file sets it.</param>
 /// <param name="File">The file that has set it; empty for none.</param>
-internal sealed record PostgreSqlSetting(string Value, bool NeedsRestart, string Default, string File);
+internal sealed record PostgreSqlSetting(string Value, bool NeedsRestart, string Default, string File)
+{
+    public bool IsFromCommandLine { get; init; }
+}
 
 /// <summary>Runs statements on the local PostgreSQL server as its superuser, which is the agent's account.</summary>
 internal sealed class LocalSuperuser(AgentOptions options, DatabasePrograms programs, CommandRunner runner)
@@ -24,12 +27,15 @@ internal sealed class LocalSuperuser(AgentOptions options, DatabasePrograms prog
     public async Task<Dictionary<string, PostgreSqlSetting>> ReadSettingsAsync()
     {
         var rows = await QueryAsync(
-            @"SELECT name, context = 'postmaster', translate(boot_val, '|', ' '), sourcefile, translate(setting, E'\n', ' ') FROM pg_settings"
+            @"SELECT name, context = 'postmaster', translate(boot_val, '|', ' '), sourcefile, source, translate(setting, E'\n', ' ') FROM pg_settings"
         );
-        return rows.Select(row => row.Split('|', 5))
+        return rows.Select(row => row.Split('|', 6))
             .ToDictionary(
                 row => row[0],
-                row => new PostgreSqlSetting(row[4], NeedsRestart: row[1] == "t", Default: row[2], File: row[3]),
+                row => new PostgreSqlSetting(row[5], NeedsRestart: row[1] == "t", Default: row[2], File: row[3])
+                {
+                    IsFromCommandLine = row[4] == "command line",
+                },
                 StringComparer.OrdinalIgnoreCase
             );
     }

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text;
-using System.Text.RegularExpressions;
-using Google.Protobuf.Collections;
 using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Instances;
@@ -12,12 +10,15 @@ using Ham4Db.Engines.Shared.Accounts;
 namespace Ham4Db.Agent.Joining;
 
 /// <summary>The steps of the setup on PostgreSQL. The agent's account is the server's superuser, so none needs root.</summary>
-internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabasePrograms programs, CommandRunner runner)
+internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms programs, CommandRunner runner)
     : IServerSetup
 {
     private const int OldestVersion = 13;
     private const int KeptWalMegabytes = 1024;
     private const int MostSlotMegabytes = 100 * 1024;
+
+    private const string NotRunning =
+        $"{LocalSuperuser.NotRunning} If another server has taken its place, as after an upgrade, run 'ham4db-agent refresh' on its host instead.";
 
     private const string HoldsData = """
         SELECT EXISTS (SELECT FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1'))
@@ -51,9 +52,6 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
     private PostgreSqlChosenSettings Chosen => new(_files, _server, _sql);
 
     private PostgreSqlTakeOver TakeOver => new(_sql, programs.DataFolder);
-
-    [GeneratedRegex(@"(?<=^|\s)host='?(?<name>[^\s']+)'?", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex SourceHost { get; }
 
     // The server rewrites that file at every start.
     private bool IsStoppedEmpty =>
@@ -91,7 +89,7 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
             case SetupStep.SetupSurvey when IsStoppedEmpty:
                 return new() { Version = $"{version}" };
             case SetupStep.SetupSurvey when !_server.IsRunning:
-                return new() { Version = $"{version}", Problems = { LocalSuperuser.NotRunning } };
+                return new() { Version = $"{version}", Problems = { NotRunning } };
             case SetupStep.SetupSurvey:
                 return await SurveyAsync(request, version);
             case SetupStep.SetupConfigure:
@@ -148,17 +146,6 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
                 lines.Prepend("# What the primary had when this server was added.").Select(line => line + "\n")
             )
         );
-    }
-
-    // The source stays the same server. The managers know it only by the name with which it has joined.
-    private static (string Name, string Value)[] RenameSource(string connInfo, MapField<string, string> names)
-    {
-        var renamed = SourceHost.Replace(connInfo, host =>
-            names.TryGetValue(host.Groups["name"].Value, out var name) && ForeignText.IsWord(name)
-                ? $"host={name}"
-                : host.Value
-        );
-        return renamed == connInfo ? [] : [("primary_conninfo", renamed)];
     }
 
     private static void Replace(string path, string text) =>
@@ -238,6 +225,7 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
         var missing = FindMissing(request, running);
         var isReplica = await _sql.QueryAsync("SELECT pg_is_in_recovery()") is ["t"];
         var sources = await _sql.QueryAsync("SELECT sender_host FROM pg_stat_wal_receiver");
+        var areListed = await _sql.QueryAsync("SELECT sync_priority > 0 FROM pg_stat_replication");
         string[] stopped = ["The standby does not stream from a primary. See its log, and start its replication."];
         return new()
         {
@@ -246,13 +234,19 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
             IsReplica = isReplica,
             IsRestoring = await TakeOver.IsRestoringAsync(),
             Sources = { sources },
-            Obstacles = { isReplica && sources.Length == 0 ? stopped : [] },
+            Obstacles =
+            {
+                isReplica && sources.Length == 0 ? stopped : [],
+                PatroniRemains.FindObstacles(await _sql.QueryAsync(PatroniRemains.FindSessions) is [_, ..]),
+            },
             PrivilegedAccounts = { await _sql.QueryAsync(PrivilegedUsers.OfPostgreSql) },
             RestartsFirst = isReplica && missing.Exists(setting => setting.Name == "listen_addresses"),
             Slot = isReplica ? running["primary_slot_name"].Value : "",
             IsInstalled = running["ssl_cert_file"].Value == _files.Certificate,
             IsWritable = !isReplica && running["default_transaction_read_only"].Value == "off",
             CommitsWait = !isReplica && running["synchronous_standby_names"].Value.Length > 0,
+            ListedStandbys = (uint)areListed.Count(row => row == "t"),
+            UnlistedStandbys = (uint)areListed.Count(row => row == "f"),
             Accounts = { await _sql.QueryAsync("SELECT rolname FROM pg_roles") },
             Changes = { missing.Select(setting => $"{setting.Name}={setting.Value}"), "Ham4Db's lines in pg_hba.conf" },
             NeedsRestart = missing.Exists(setting => running[setting.Name].NeedsRestart),
@@ -288,8 +282,10 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
             wanted.Add(("wal_keep_size", $"{KeptWalMegabytes}"));
         }
 
-        // Debian calls every server "15/main", and commits wait for standbys by name.
-        var isUnnamed = running["cluster_name"].Value is "" || running["cluster_name"].Value.Contains('/');
+        // Debian calls every server "15/main", Patroni gives them all its scope, and commits wait for standbys by name.
+        var isUnnamed =
+            running["cluster_name"] is { Value: "" } or { IsFromCommandLine: true }
+            || running["cluster_name"].Value.Contains('/');
         var streamsByName =
             running["primary_conninfo"].Value is { Length: > 0 } source
             && !source.Contains("application_name", StringComparison.Ordinal);
@@ -353,10 +349,16 @@ internal sealed partial class PostgreSqlSetup(AgentOptions options, DatabaseProg
 
         // ALTER SYSTEM would outrank every later edit of the files.
         var proposed = written.Where(setting => Proposed.Contains(setting.Name));
+        var connInfo = running["primary_conninfo"].Value;
+        (string Name, string Value)[] renamed = StandbySource.Rename(connInfo, request.SourceNames) is { } source
+            ? [("primary_conninfo", source)]
+            : [];
+        StandbySource.WidenPassword(connInfo);
+        PatroniRemains.MergeSettings(running["config_file"].Value);
         await _sql.QueryAsync([
             .. missing
                 .Except(proposed)
-                .Concat(RenameSource(running["primary_conninfo"].Value, request.SourceNames))
+                .Concat(renamed)
                 .Select(setting => $"ALTER SYSTEM SET {setting.Name} = {PostgreSqlServer.Quote(setting.Value)}"),
             "SELECT pg_reload_conf()",
         ]);

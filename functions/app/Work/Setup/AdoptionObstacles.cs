@@ -22,6 +22,7 @@ internal sealed class AdoptionObstacles(IReadOnlyDictionary<string, SetupAnswer>
             )
             .Concat(FindForeignSources([.. knownSources]))
             .Concat(FindSharedNumbers())
+            .Concat(FindShortList())
             .Concat(FindPrivileged(administrators))
             .Concat(FindOldAgents());
 
@@ -103,6 +104,17 @@ internal sealed class AdoptionObstacles(IReadOnlyDictionary<string, SetupAnswer>
             (host, source) =>
                 $"{host} replicates from {AgentFailures.Clean(source)}, which the manager does not resolve to one of these hosts. Change the replica's source to {primary}, or name that host too."
         );
+
+    // Patroni's synchronous mode lists one standby. Ham4Db takes a list for the operator's choice, and does not widen it.
+    private IEnumerable<string> FindShortList()
+    {
+        var answer = answers[primary];
+        var areAllDirect = answer.ListedStandbys + answer.UnlistedStandbys >= Replicas.Count();
+        if (answer is { CommitsWait: true, ListedStandbys: 1 } && answers.Count > 2 && areAllDirect)
+        {
+            yield return $"synchronous_standby_names on {primary} lists only one standby, so commits would wait whenever that one is down. List every standby there, as in 'ANY 1 (...)'.";
+        }
+    }
 
     private IEnumerable<string> FindSharedNumbers() =>
         answers

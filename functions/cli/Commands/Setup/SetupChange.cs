@@ -30,6 +30,9 @@ internal sealed class SetupChange(
     /// <summary>The hosts that are added restore a backup.</summary>
     public bool FromBackup { get; init; }
 
+    /// <summary>The change ends before a rolling restart.</summary>
+    public bool NoSwitchover { get; init; }
+
     public static string PathOf(string name) => ApiClient.Path("v2", "setups", name);
 
     /// <exception cref="CliException">It was refused, or has failed.</exception>
@@ -43,6 +46,7 @@ internal sealed class SetupChange(
                 whenTooFew,
                 confirm = IsConfirmed,
                 fromBackup = FromBackup ? true : (bool?)null,
+                noSwitchover = NoSwitchover ? true : (bool?)null,
             },
             WithoutNulls
         );

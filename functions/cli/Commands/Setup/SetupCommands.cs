@@ -103,12 +103,17 @@ internal static class SetupCommands
             Description = "With two servers: whether commits block or degrade while one is down. Default: degrade.",
         };
         whenTooFew.AcceptOnlyFromAmong("block", "degrade");
+        var noSwitchover = new Option<bool>("--no-switchover")
+        {
+            Description = "Stop before a rolling restart, so that you can add a router first. Then repeat the command.",
+        };
+        Option[] ofProtect = action == SetupAction.Protect ? [noSwitchover] : [];
         var dryRun = DryRunOption();
         return ClientCommand.Create(
             $"{action}".ToLowerInvariant(),
             description,
             environment,
-            [name, hosts, database, whenTooFew, dryRun],
+            [name, hosts, database, whenTooFew, .. ofProtect, dryRun],
             async (run, cancellationToken) =>
             {
                 var cluster = run.Parsed.GetRequiredValue(name);
@@ -123,7 +128,10 @@ internal static class SetupCommands
                     action,
                     run.Parsed.GetValue(hosts) ?? [],
                     run.Parsed.GetValue(whenTooFew)
-                );
+                )
+                {
+                    NoSwitchover = run.Parsed.GetValue(noSwitchover),
+                };
                 var view = await change.RunAsync(run.Parsed.GetValue(dryRun), cancellationToken);
                 if (run.Parsed.GetValue(dryRun))
                 {
@@ -134,7 +142,11 @@ internal static class SetupCommands
                     .Where(host => host.Cluster == cluster)
                     .ToList();
                 var state = members.Count(host => host.Kind == "database") > 2 ? "protected" : "ready";
-                run.Print($"{cluster} is {(view.Steps.Count == StepsThatVerify ? "already " : "")}{state}.");
+                run.Print(
+                    view.EndsEarly
+                        ? $"{cluster} is not protected yet. When applications can follow a switchover, run 'ham4db protect {cluster}'."
+                        : $"{cluster} is {(view.Steps.Count == StepsThatVerify ? "already " : "")}{state}."
+                );
                 if (run.Parsed.GetValue(database) is { } wanted)
                 {
                     await ShowUrlAsync(run, await EnsureDatabaseAsync(run.Api, cluster, wanted, cancellationToken));

@@ -1386,6 +1386,10 @@ export interface components {
             certificateExpiresAt?: null | string;
             /** @description Its server refuses the accounts, so the manager is to test them on the primary. */
             wantsProof?: null | boolean;
+            /** @description The hash of the CA certificates that it and its server have loaded; null while they are loading any. */
+            trusts?: null | string;
+            /** @description The hash of the CA certificates above its own; null at the same times. */
+            issuedBy?: null | string;
         };
         /** @description The settings of a host's agent. */
         HostSettingsView: {
@@ -1397,7 +1401,7 @@ export interface components {
             usesTls: boolean;
             /** @description The accounts of the host's cluster; empty if it is in none. */
             logins: components["schemas"]["HostLogin"][];
-            /** @description The CA's certificates, which change when its operator renews them. */
+            /** @description The CA's certificates, which change when its operator renews or replaces them. */
             authority: string;
             /** @description The manager was asked to test the accounts, and the primary has accepted them. */
             areLoginsProven?: boolean;
@@ -1787,6 +1791,18 @@ export interface components {
              */
             deleteAt: null | string;
         };
+        /**
+         * @description How far a manager has come in replacing its CA and its secret.
+         * @enum {string}
+         */
+        KeyStage: "none" | "trusted" | "inUse";
+        /** @description The progress of 'ham4db rotate-keys' on one manager. */
+        KeysView: {
+            /** @description Its stage. */
+            stage: components["schemas"]["KeyStage"];
+            /** @description What must happen before it takes the next one. */
+            awaited: string[];
+        };
         /** @description Whether a scheduled event was enabled on a primary. Replicas show every event as disabled. */
         KnownEvent: {
             /** @description A hash of its schema, name and creation time, which are the same on every server. */
@@ -1910,6 +1926,12 @@ export interface components {
             storage: string;
             /** @description This manager's configuration file; null unless 'ham4db init' has set the manager up. */
             configuration: null | string;
+            /** @description The keys that are replacing these; null for none. */
+            next: components["schemas"]["NextKeys"] | null;
+            /** @description With the newest secret, it yields the administrator's token. */
+            tokenSalt: null | string;
+            /** @description What a manager must be able to connect to. */
+            ports: null | components["schemas"]["NeededPort"][];
         };
         /** @description A manager, and whether it is running. */
         ManagerStateView: {
@@ -2003,6 +2025,24 @@ export interface components {
             startedAtUnixMicroseconds: null | number;
             /** @description How long ago the server may have said so. */
             maxAgeSeconds: number;
+        };
+        /** @description A port of a server, an agent or a router. */
+        NeededPort: {
+            /** @description Its host. */
+            host: string;
+            /** @description Its number. */
+            port: number;
+        };
+        /** @description A CA and a secret that replace the present ones. */
+        NextKeys: {
+            /** @description How far that has come. At none, they have replaced them. */
+            stage: components["schemas"]["KeyStage"];
+            /** @description The CA's certificates. */
+            pem: string;
+            /** @description The CA's key. */
+            keyPem: string;
+            /** @description The key that encrypts stored passwords. */
+            secret: string;
         };
         /** @description An operation that is asked for. */
         OperationBody: {
@@ -2882,6 +2922,10 @@ export interface components {
             action: components["schemas"]["RestartAction"];
             /** @description The server whose turn it is. */
             instance: components["schemas"]["InstanceKey"];
+            /** @description This hook is the update command of the server's host, which its agent runs. */
+            updates?: boolean;
+            /** @description The host reboots after that command. */
+            reboots?: boolean;
         };
         /** @description A request to end a pause. */
         ResumeBody: {
@@ -3173,6 +3217,8 @@ export interface components {
             confirm?: null | boolean;
             /** @description For add: the agents restore a backup instead of copying a server. */
             fromBackup?: null | boolean;
+            /** @description For protect: end before a rolling restart, so that a router can be added first. */
+            noSwitchover?: null | boolean;
         };
         /**
          * @description The state of a change.
@@ -3199,6 +3245,8 @@ export interface components {
             notes: string[];
             /** @description Why a planned change cannot start. */
             refusals: string[];
+            /** @description It ends before the rolling restart that protection needs. */
+            endsEarly?: boolean;
         };
         /**
          * @description What happens while too few replicas can acknowledge commits.

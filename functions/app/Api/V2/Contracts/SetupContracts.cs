@@ -42,12 +42,14 @@ internal sealed record JoinTokenView(string Token, string Manager, DateTimeOffse
 /// <param name="WhenTooFew">For two servers: whether commits block or degrade while one is down.</param>
 /// <param name="Confirm">For add: the data that the hosts hold may be replaced.</param>
 /// <param name="FromBackup">For add: the agents restore a backup instead of copying a server.</param>
+/// <param name="NoSwitchover">For protect: end before a rolling restart, so that a router can be added first.</param>
 internal sealed record SetupBody(
     SetupAction? Action = null,
     IReadOnlyList<string>? Hosts = null,
     ShortfallPolicy? WhenTooFew = null,
     bool? Confirm = null,
-    bool? FromBackup = null
+    bool? FromBackup = null,
+    bool? NoSwitchover = null
 );
 
 /// <summary>The plan or progress of a change of the setup.</summary>
@@ -60,6 +62,7 @@ internal sealed record SetupBody(
 /// <param name="Message">What it waits for, or why it failed.</param>
 /// <param name="Notes">What the operator should know.</param>
 /// <param name="Refusals">Why a planned change cannot start.</param>
+/// <param name="EndsEarly">It ends before the rolling restart that protection needs.</param>
 internal sealed record SetupView(
     string Name,
     SetupAction Action,
@@ -69,7 +72,8 @@ internal sealed record SetupView(
     int Completed,
     string Message,
     IReadOnlyList<string> Notes,
-    IReadOnlyList<string> Refusals
+    IReadOnlyList<string> Refusals,
+    bool EndsEarly = false
 )
 {
     internal static SetupView Of(string name, SetupRun run) =>
@@ -82,7 +86,8 @@ internal sealed record SetupView(
             run.Completed,
             run.Message,
             run.Notes,
-            []
+            [],
+            run is { Action: SetupAction.Protect, Steps: [.., { Kind: not SetupTaskKind.Verify }] }
         );
 }
 

@@ -85,6 +85,11 @@ internal sealed class SetupEndpoints(
             throw OperationException.Invalid("fromBackup applies only to the action add.");
         }
 
+        if (body.NoSwitchover == true && action != SetupAction.Protect)
+        {
+            throw OperationException.Invalid("noSwitchover applies only to the action protect.");
+        }
+
         if (options.Pauses.Find(options.Stored.ServersOf(name)) is not null)
         {
             throw OperationException.Refused(ObserveOnly.Paused);
@@ -117,8 +122,19 @@ internal sealed class SetupEndpoints(
         {
             plan.RestoreInsteadOfCopying();
         }
+
+        if (body.NoSwitchover == true)
+        {
+            plan.EndBeforeRestart();
+        }
+
         if (DryRun.IsAsked(context.Request))
         {
+            if (plan.Notes.Contains(SetupPlan.PrimaryChanges))
+            {
+                plan.Notes.Add("To add a router first, use --no-switchover.");
+            }
+
             var view = SetupView.Of(name, plan.ToRun("", caller.Actor, time.GetUtcNow()));
             return Show(
                 plan.Refusals.Count == 0 ? view : view with { Steps = [], Notes = [], Refusals = plan.Refusals }
