@@ -75,7 +75,9 @@ internal static class JoinCommand
         var isChanged = await KeyFiles.SaveAsync(keys);
         isChanged |= await ManagerInstallation.AdoptConfigurationAsync(shared.Configuration);
         isChanged |= await ManagerInstallation.SetVariableAsync(ManagerInstallation.StorageVariable, shared.Storage);
-        return await ManagerInstallation.StartAsync(keys, name, managers, isChanged, cancellationToken);
+
+        // This host keeps a token that it has replaced, if the other manager still has the first one.
+        return await ManagerInstallation.StartAsync(KeyFiles.Load(), name, managers, isChanged, cancellationToken);
     }
 
     // A manager that cannot reach a server would only find out when it has to replace one.
