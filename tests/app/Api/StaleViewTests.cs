@@ -23,4 +23,32 @@ public sealed class StaleViewTests
         };
         Assert.Equal(isStale, view.IsStale);
     }
+
+    [Theory]
+    [InlineData("db1", false)]
+    [InlineData("db2", true)]
+    public void A_successor_that_the_term_does_not_name_yet_counts_as_a_failover(string inTerm, bool hasFailed)
+    {
+        var now = DateTimeOffset.UtcNow;
+        var running = new InstanceSnapshot { Key = new(DatabaseEngine.MySql, "db1", 3306), SeenAt = now };
+        var silent = new InstanceSnapshot { Key = running.Key with { Host = "db2" }, SeenAt = now.AddSeconds(-15) };
+        var topology = new ClusterTopology(
+            "c",
+            [
+                new ClusterMember { Snapshot = running, LastChecked = now },
+                new ClusterMember
+                {
+                    Snapshot = silent,
+                    LastChecked = now,
+                    IsLastCheckValid = false,
+                },
+            ]
+        );
+        var state = new ClusterState { Term = new(running.Key with { Host = inTerm }, now.AddHours(-1)) };
+
+        var view = new ClusterView(new ClusterRecord { ClusterId = "c" }, topology, state, heartbeat: null, new(), now);
+
+        Assert.Equal(running.Key, topology.Primary?.Key);
+        Assert.Equal(hasFailed, StoredProtection.HasPrimaryFailed(view));
+    }
 }

@@ -18,12 +18,22 @@ internal static class StoredProtection
             return protection.IsProtected ? ProtectionVerdict.NotInTerm : protection;
         }
 
-        var hasFailed =
-            view.Topology.Primary is not { IsLastCheckValid: true }
-            || view.State.ActiveRecovery is not null
-            || view.Now - view.State.LastRecovery?.EndedAt < TimeToReturn;
-        return protection with { IsFailingOver = hasFailed && !protection.IsProtected && protection.IsOnlyImpaired() };
+        return protection with
+        {
+            IsFailingOver = HasPrimaryFailed(view) && !protection.IsProtected && protection.IsOnlyImpaired(),
+        };
     }
+
+    /// <summary>Whether the primary is down, or was replaced just now.</summary>
+    /// <remarks>A manager can probe the successor before the store has another manager's recovery, so the term counts too.</remarks>
+    public static bool HasPrimaryFailed(ClusterView view) =>
+        view.Topology.Primary is not { IsLastCheckValid: true }
+        || (
+            view.State.Term is { } term
+            && view.Topology.Members.GetValueOrDefault(term.Key) is { IsLastCheckValid: false }
+        )
+        || view.State.ActiveRecovery is not null
+        || view.Now - view.State.LastRecovery?.EndedAt < TimeToReturn;
 
     /// <summary>The verdict on these observations alone.</summary>
     public static ClusterProtection Of(
