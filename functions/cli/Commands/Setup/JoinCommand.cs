@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text.Json;
 using Ham4Db.Engines.Shared.Joining;
@@ -12,6 +13,9 @@ namespace Ham4Db.Cli.Commands.Setup;
 internal static class JoinCommand
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
+
+    // Agents restart when they get a new CA, which is just when the other managers join again.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     public static Command Create(CliEnvironment environment)
     {
@@ -92,6 +96,22 @@ internal static class JoinCommand
 
     private static async Task<string?> TestAsync(string host, int port, CancellationToken cancellationToken)
     {
+        var waited = Stopwatch.StartNew();
+        while (!await CanConnectAsync(host, port, cancellationToken))
+        {
+            if (waited.Elapsed > Patience)
+            {
+                return $"This host cannot connect to port {port} of {host}. Check that {host} is up, and open that port.";
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(500), cancellationToken);
+        }
+
+        return null;
+    }
+
+    private static async Task<bool> CanConnectAsync(string host, int port, CancellationToken cancellationToken)
+    {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
@@ -99,11 +119,11 @@ internal static class JoinCommand
                 .ConnectAsync(host, port, cancellationToken)
                 .AsTask()
                 .WaitAsync(ConnectTimeout, cancellationToken);
-            return null;
+            return true;
         }
         catch (Exception exception) when (exception is SocketException or TimeoutException)
         {
-            return $"This host cannot connect to port {port} of {host}. Check that {host} is up, and open that port.";
+            return false;
         }
     }
 }
