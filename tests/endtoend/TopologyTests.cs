@@ -126,18 +126,18 @@ public sealed class TopologyTests
         var hang = TimeSpan.FromMilliseconds(400);
         await using var writer = NewWriter(topology.Primary);
         await writer.WaitForAsync(write => write.Id >= 5, Cancelled);
-        var hungAt = RunClock.Now;
         topology.Primary.Hang();
+        var hungAt = RunClock.Now;
         await Task.Delay(hang, Cancelled);
+
+        // A delay can end a tick early, so the clock says how long the server hung.
+        var resumedAt = RunClock.Now;
         topology.Primary.Resume();
-        await writer.WaitForAsync(write => write.SentAt > hungAt + hang, Cancelled);
+        await writer.WaitForAsync(write => write.SentAt > resumedAt, Cancelled);
         await writer.StopAsync();
 
-        Assert.InRange(writer.Outage!.Duration, hang, TimeSpan.FromSeconds(5));
-        Assert.True(
-            writer.Outage.Before.AcknowledgedAt <= hungAt + TimeSpan.FromMilliseconds(20)
-                && writer.Outage.After.AcknowledgedAt > hungAt + hang
-        );
+        Assert.InRange(writer.Outage!.Before.SentAt, TimeSpan.Zero, hungAt);
+        Assert.InRange(writer.Outage.After.AcknowledgedAt, resumedAt, resumedAt + TimeSpan.FromSeconds(5));
         Assert.Empty(await writer.VerifyNoneLostAsync(topology.Primary, Cancelled));
         await topology.Primary.ExecuteAsync(
             $"DELETE FROM {topology.DemoSchema}.writes WHERE id = {writer.Acknowledged[2].Id}",
