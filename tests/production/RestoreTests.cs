@@ -103,7 +103,10 @@ public sealed class RestoreTests(Supplies supplies)
         await shop.RunAsync("m1", "ham4db pause shop --reason refresh --hold-applications");
         await lab.RunAsync("db2", lab.IsPostgreSql ? RestorePostgreSql : RestoreMariaDb);
         shop.DiscardSince(DateTimeOffset.UnixEpoch);
-        await shop.SurviveAsync("resume", () => shop.RunAsync("m1", "ham4db resume shop --from db2 --confirm"));
+
+        // The manager goes on with the first request, and the second one joins it.
+        const string Resume = "ham4db resume shop --from db2 --confirm";
+        await shop.SurviveAsync("resume", () => shop.RunAsync("m1", $"timeout 3 {Resume} || {Resume}"));
 
         await AssertNotesAsync(lab, shop, "3");
         await shop.SurviveAsync("failover", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));

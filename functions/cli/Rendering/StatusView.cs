@@ -38,10 +38,12 @@ internal static class StatusView
         }
     }
 
-    public static void ShowCluster(Screen screen, ClusterModel cluster)
+    public static void ShowCluster(Screen screen, ClusterModel cluster, string typedName)
     {
+        // An alias that has led to this cluster is unambiguous.
+        var name = typedName == cluster.Alias ? NameInCommands(cluster, [cluster]) : cluster.ClusterId;
         screen.Line($"{SafeText.Markup(cluster.Alias, "bold")}: {HealthView.Verdict(cluster.Health)}");
-        HealthView.ShowReasons(screen, cluster, cluster.ClusterId);
+        HealthView.ShowReasons(screen, cluster, name);
         ProtectionView.Show(screen, cluster.Protection);
     }
 

@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Ham4Db.Core.Model;
 using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
+using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -62,6 +64,36 @@ public sealed class OwnPartsTests
         var lost = await CheckAsync(host, parts);
         Assert.Equal(2, lost.Count);
         Assert.StartsWith("The agent of 10.0.1.1:3306 sends no heartbeats.", lost[0], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(SetupState.Running, "Ham4Db is still resuming from db1: Copy. The routers hold applications back.")]
+    [InlineData(SetupState.Failed, "Resuming from db1 has failed: The disk is full.")]
+    [InlineData(SetupState.Succeeded, "")]
+    public async Task An_unfinished_resumption_is_a_finding(SetupState state, string expected)
+    {
+        await using var host = await ApiHost.StartAsync();
+        var keys = await AddClusterAsync(host);
+        var run = new SetupRun
+        {
+            Uid = "one",
+            Action = SetupAction.Add,
+            State = state,
+            Message = "The disk is full.",
+            Steps = [new(SetupTaskKind.Copy, "db2", "Copy.")],
+            Resumption = new("db1", HoldsApplications: true, Acknowledgers: 1, DateTimeOffset.UnixEpoch),
+        };
+        var cluster = new ManagedCluster
+        {
+            Name = "shop",
+            Hosts = [keys[0].Host],
+            Run = run,
+        };
+        var options = new Ham4DbOptions { Stored = new([], [cluster], _ => null, "", "") };
+
+        var findings = await CheckAsync(host, ActivatorUtilities.CreateInstance<OwnParts>(host.Services, options));
+
+        Assert.Equal(expected, string.Concat(findings));
     }
 
     private static async Task<IReadOnlyList<InstanceKey>> AddClusterAsync(ApiHost host)

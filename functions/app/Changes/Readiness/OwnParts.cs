@@ -24,7 +24,8 @@ public sealed class OwnParts(
 
     /// <summary>The findings that concern a cluster. They are warnings, because a failover can work despite them.</summary>
     public IEnumerable<CheckLine> Check(ClusterTopology topology) =>
-        CheckManagers()
+        CheckResumption(topology)
+            .Concat(CheckManagers())
             .Concat(
                 topology.Members.Values.OrderBy(member => member.Key).SelectMany(member => CheckAgent(topology, member))
             );
@@ -45,6 +46,28 @@ public sealed class OwnParts(
             CheckStatus.Warn,
             $"{certificate} is valid only until {expiry:u}. {advice}",
             Instance: key
+        );
+    }
+
+    // Until its copies are made, the cluster looks like one that has lost its replicas, and the usual advice is wrong.
+    private IEnumerable<CheckLine> CheckResumption(ClusterTopology topology)
+    {
+        var cluster = topology
+            .Members.Keys.Select(key => options.Stored.ClusterOf(key.Host))
+            .FirstOrDefault(found => found is not null);
+        if (cluster?.Run is not { State: not SetupState.Succeeded, Resumption: { } begun } run)
+        {
+            yield break;
+        }
+
+        var held = begun.HoldsApplications && cluster.DataLoss is null ? " The routers hold applications back." : "";
+        yield return new(
+            CheckTopic.Managers,
+            CheckStatus.Warn,
+            run.State == SetupState.Failed
+                ? $"Resuming from {begun.Source} has failed: {run.Message}"
+                : $"Ham4Db is still resuming from {begun.Source}: {run.Steps[run.Completed].Description}{held}",
+            $"ham4db resume {cluster.Name} --from {begun.Source} --confirm"
         );
     }
 

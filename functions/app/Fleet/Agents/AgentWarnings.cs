@@ -64,10 +64,11 @@ internal sealed class AgentWarnings(EngineRegistry engines, MisdirectedAgents mi
         return warnings;
     }
 
-    /// <summary>The warning for an agent whose server is not monitored; null if the configuration excludes that server.</summary>
+    /// <summary>The warning for an agent whose server is not monitored; null if the configuration excludes that server, or a setup is adding it.</summary>
     public string? Unmatched(AgentRecord record) =>
         record.Instance is { } key
         && engines.Has(key.Engine)
+        && options.Stored.ClusterOf(key.Host) is not { Run.State: SetupState.Running }
         && !HostFilters.Matches(options.DiscoveryIgnoreHostnameFilters, key.Host, key.Port)
             ? $"The agent of {key} matches no monitored server, so self-fencing is off. For a new server, run 'ham4db replica add' or 'ham4db discover'. Otherwise set its AdvertisedAddress and Database:Port to the address in the topology."
             : null;

@@ -38,12 +38,50 @@ internal sealed class ResumeFromSource(
     /// <exception cref="OperationException">A step has failed, and the cluster is still paused.</exception>
     public async Task<SetupRun> RunAsync(ResumePlan plan, Caller caller)
     {
+        try
+        {
+            return await TakeStepsAsync(plan, caller);
+        }
+        catch (OperationException)
+        {
+            if (await FindTwinAsync(plan) is not { } twin)
+            {
+                throw;
+            }
+
+            await EndPauseAsync(plan.Setup.Name);
+            return twin;
+        }
+    }
+
+    /// <summary>Ends the pause of a cluster whose copies are stored, also after a manager has died between the two.</summary>
+    public async Task EndPauseAsync(string name)
+    {
+        var servers = (await enrollment.ReadAsync(CancellationToken.None)).ServersOf(name);
+        if (options.Pauses.Find(servers) is not { Source: not null } pause)
+        {
+            return;
+        }
+
+        // Every manager must know of the copies first, or it would open the routers.
+        await Task.Delay(pause.HoldsApplications ? Enrollment.Spread : TimeSpan.Zero, time);
+        await pauses.EndAsync(servers);
+    }
+
+    private async Task<SetupRun> TakeStepsAsync(ResumePlan plan, Caller caller)
+    {
         List<InstanceKey> servers = [plan.Source.Key, .. plan.Others.Select(host => host.Key)];
         if (plan.Pause is { } pause)
         {
             await MakePrimaryAsync(plan, servers, pause);
             await UntilAsync(FindStoreProblemAsync);
             await Task.Delay(enrollment.ManagerUrls.Count > 1 ? TimeToReturn : TimeSpan.Zero, time);
+            if (await FindTwinAsync(plan) is { } earlier)
+            {
+                await EndPauseAsync(plan.Setup.Name);
+                return earlier;
+            }
+
             await BeginTermAsync(plan, servers, caller);
         }
 
@@ -59,18 +97,15 @@ internal sealed class ResumeFromSource(
         return run;
     }
 
-    /// <summary>Ends the pause of a cluster whose copies are stored, also after a manager has died between the two.</summary>
-    public async Task EndPauseAsync(string name)
+    // A request goes on after its command was interrupted, so the repeated one runs beside it, perhaps on another manager.
+    private async Task<SetupRun?> FindTwinAsync(ResumePlan plan)
     {
-        var servers = (await enrollment.ReadAsync(CancellationToken.None)).ServersOf(name);
-        if (options.Pauses.Find(servers) is not { Source: not null } pause)
-        {
-            return;
-        }
-
-        // Every manager must know of the copies first, or it would open the routers.
-        await Task.Delay(pause.HoldsApplications ? Enrollment.Spread : TimeSpan.Zero, time);
-        await pauses.EndAsync(servers);
+        var run = (await enrollment.ReadAsync(CancellationToken.None)).FindCluster(plan.Setup.Name)?.Run;
+        var isTwin =
+            run is { State: SetupState.Running, Resumption: { } begun }
+            && run.Uid != plan.Setup.Existing!.Run.Uid
+            && begun.Source == plan.Source.Name;
+        return isTwin ? run : null;
     }
 
     private async Task MakePrimaryAsync(ResumePlan plan, List<InstanceKey> servers, ClusterPause pause)

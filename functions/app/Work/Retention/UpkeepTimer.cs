@@ -1,5 +1,6 @@
 using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Monitoring;
+using Ham4Db.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Ham4Db.Functions.Work;
@@ -17,15 +18,24 @@ public sealed class UpkeepTimer(
 
     /// <summary>Does what is due every minute.</summary>
     [Function("Upkeep")]
-    public Task UpkeepAsync(
+    public async Task UpkeepAsync(
         [TimerTrigger("20 * * * * *")] TimerInfo timer,
         [DurableClient] DurableTaskClient client,
         FunctionContext context
-    ) =>
-        Task.WhenAll(
-            lead.IsOurs ? caretaker.RunAsync(client, context.CancellationToken) : Task.CompletedTask,
-            ResumeOrphansAsync(client, context.CancellationToken)
-        );
+    )
+    {
+        try
+        {
+            await Task.WhenAll(
+                lead.IsOurs ? caretaker.RunAsync(client, context.CancellationToken) : Task.CompletedTask,
+                ResumeOrphansAsync(client, context.CancellationToken)
+            );
+        }
+        catch (StoreUnavailableException) when (store.DetachedSince is not null)
+        {
+            // The manager has just left the store, and has logged why. The next minute does the work.
+        }
+    }
 
     /// <summary>Removes old rows every hour, and old orchestrations that have ended.</summary>
     [Function("Purge")]

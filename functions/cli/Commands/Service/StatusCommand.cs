@@ -26,7 +26,7 @@ internal static class StatusCommand
 
     private static async Task ShowClusterAsync(CommandRun run, string name, CancellationToken cancellationToken) =>
         await run.ShowAsync(await run.Api.GetAsync(ApiClient.Path("v2", "clusters", name), cancellationToken), answer =>
-            StatusView.ShowCluster(run.Screen, answer.Read<ClusterDetailModel>().Cluster)
+            StatusView.ShowCluster(run.Screen, answer.Read<ClusterDetailModel>().Cluster, name)
         );
 
     private static async Task ShowFleetAsync(CommandRun run, CancellationToken cancellationToken)
