@@ -166,6 +166,7 @@ public sealed class TrustTests(Supplies supplies)
             await shop.RunAsync(host, command);
         }
 
+        await lab.UntilAsync("m1", "{ ham4db check shop --json || true; } | grep 'm2 accepts both'");
         Assert.Contains("switch", await lab.RefusedAsync("m1", "ham4db rotate-keys finish"), StringComparison.Ordinal);
         await shop.RunAsync("m1", "ham4db rotate-keys switch");
     }

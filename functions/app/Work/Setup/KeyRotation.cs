@@ -1,3 +1,4 @@
+using Ham4Db.Core.Health;
 using Ham4Db.Engines.Shared.Tls;
 using Ham4Db.Functions.Configuration;
 
@@ -36,6 +37,16 @@ internal static class KeyRotation
             );
         return [.. hosts.Where(host => host.Trusts != trusted).Select(DescribeOtherTrust), .. routers];
     }
+
+    /// <summary>The old keys work until every manager has finished, and a leak is the usual reason to replace them.</summary>
+    public static IEnumerable<CheckLine> FindUnfinished(StoredSettings settings) =>
+        settings
+            .Hosts.Where(host => host is { IsManager: true, RemovedAt: null } && host.Trusts != host.IssuedBy)
+            .Select(host => new CheckLine(
+                CheckTopic.Certificates,
+                CheckStatus.Warn,
+                $"The manager {host.Name} accepts both the old and the new keys. Run 'ham4db rotate-keys switch' on every manager, and then 'ham4db rotate-keys finish'."
+            ));
 
     public static bool HasOldPasswords(ManagedCluster cluster, KeyRing keys) =>
         cluster

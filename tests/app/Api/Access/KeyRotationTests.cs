@@ -151,6 +151,17 @@ public sealed class KeyRotationTests
     }
 
     [Fact]
+    public void A_manager_that_accepts_two_sets_of_keys_is_named()
+    {
+        KeyRing[] stages = [Before, Begun, Switched, After];
+        var managers = stages.Select((keys, index) => HostWith($"m{index}", keys) with { ManagerUrl = "https://m" });
+
+        var lines = KeyRotation.FindUnfinished(SettingsOf([.. managers], Shop()));
+
+        Assert.Equal(["m1", "m2"], lines.Select(line => line.Description.Split(' ')[2]));
+    }
+
+    [Fact]
     public void Another_CA_below_the_same_root_does_not_count()
     {
         using var rootKey = ECDsa.Create();
