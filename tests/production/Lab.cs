@@ -49,6 +49,15 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
     public Task AddAsync(IEnumerable<string> hosts, string packages = "/mnt") =>
         Task.WhenAll(hosts.Select(host => AddAsync(host, packages)));
 
+    /// <summary>The original loses its power for as long as its disk is copied.</summary>
+    public async Task CloneAsync(string original, string clone)
+    {
+        await ControlAsync("off", original);
+        _hosts.Add(clone);
+        await ControlAsync("clone", original, clone, $"{Numbers[clone]}");
+        await ControlAsync("on", original);
+    }
+
     public Task InstallAsync(string host, string packages = "/mnt") =>
         RunAsync(host, $"dpkg -i {packages}/{(IsServer(host) ? "ham4db-agent" : "ham4db")}_*.deb; sync -f /");
 

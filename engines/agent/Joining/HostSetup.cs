@@ -16,7 +16,7 @@ internal sealed class HostSetup(
     IServerSetup? server = null
 ) : IDisposable
 {
-    private const uint Revision = 3;
+    private const uint Revision = 4;
 
     private readonly SemaphoreSlim _turn = new(1);
 
@@ -48,6 +48,8 @@ internal sealed class HostSetup(
                 return new() { Problems = { PauseFile.Reason } };
             case var step when HostUpdate.Handles(step):
                 return await UpdateHostAsync(request, cancellationToken);
+            case SetupStep.SetupKeepData when options.Database.Engine == Engine.Mysql:
+                return await KeepMySqlDataAsync(request, cancellationToken);
             case SetupStep.SetupStart or SetupStep.SetupStop:
                 return new() { Problems = { "Servers are started and stopped with Act, which checks the epoch." } };
             case SetupStep.SetupDropAccounts
@@ -109,6 +111,23 @@ internal sealed class HostSetup(
     {
         var answer = await new RootHelper().RunAsync(request, cancellationToken);
         return answer.Problems is [RootHelper.Silence] ? new() { Awaited = RootHelper.Silence } : answer;
+    }
+
+    // A clone has its original's server_uuid in auto.cnf. The agent deletes that, because root trusts no data directory.
+    private async Task<SetupAnswer> KeepMySqlDataAsync(SetupRequest request, CancellationToken cancellationToken)
+    {
+        var survey = await RunOnServerAsync(new() { Step = SetupStep.SetupSurvey, Installs = true }, cancellationToken);
+        if (survey.Problems.Count > 0)
+        {
+            return survey;
+        }
+
+        if (survey.Changes.Any(change => change.StartsWith("server_id=", StringComparison.Ordinal)))
+        {
+            File.Delete(Path.Combine(options.Database.DataFolder, "auto.cnf"));
+        }
+
+        return await RunOnServerAsync(request, cancellationToken);
     }
 
     private async Task<SetupAnswer> ReturnFromPauseAsync(SetupRequest request, CancellationToken cancellationToken)

@@ -60,6 +60,9 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
             case SetupStep.SetupAwaitCopy:
                 await AwaitCopyAsync(request, running, settings, accounts);
                 break;
+            case SetupStep.SetupKeepData:
+                await KeepDataAsync(request, running, settings, accounts);
+                break;
             case SetupStep.SetupAddAccounts:
                 await WriteAsync(running, accounts.Add(request));
                 break;
@@ -124,13 +127,14 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
     }
 
     // The agent must log in before the copy brings its account.
-    private async Task AdmitAgentAsync(SetupRequest request, Dictionary<string, string> running, MySqlAccounts accounts)
+    private Task AdmitAgentAsync(SetupRequest request, Dictionary<string, string> running, MySqlAccounts accounts) =>
+        RunUnloggedAsync(running, accounts.AddAgent(request));
+
+    private async Task RunUnloggedAsync(Dictionary<string, string> running, IEnumerable<string> statements)
     {
         string[] unlock =
             running.GetValueOrDefault("super_read_only") == "ON" ? ["SET GLOBAL super_read_only = OFF"] : [];
-        await host.QueryAsync(
-            string.Join("; ", [.. unlock, "SET SESSION sql_log_bin = 0", .. accounts.AddAgent(request)])
-        );
+        await host.QueryAsync(string.Join("; ", [.. unlock, "SET SESSION sql_log_bin = 0", .. statements]));
     }
 
     private async Task ReloadCertificateAsync(MySqlSettings settings)
@@ -199,6 +203,30 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
         await ConfigureAsync(running, installs: true, restarts: true);
 
         // These take effect on the copy, which has the primary's named time zones.
+        await InheritAsync(request, running);
+    }
+
+    // The server may have missed new passwords. The managers compare its transactions before they give it a source.
+    private async Task KeepDataAsync(
+        SetupRequest request,
+        Dictionary<string, string> running,
+        MySqlSettings settings,
+        MySqlAccounts accounts
+    )
+    {
+        if (settings.IsInstalled && running["read_only"] == "OFF")
+        {
+            throw new ActionFailedException("The server accepts writes, so it was not changed. Set read_only first.");
+        }
+
+        await new MySqlIsolation(host, running).DetachAsync();
+        await RunUnloggedAsync(running, accounts.Add(request));
+        await InheritAsync(request, running);
+        await ConfigureAsync(running, installs: true, restarts: true);
+    }
+
+    private async Task InheritAsync(SetupRequest request, Dictionary<string, string> running)
+    {
         await new MySqlDefaults(host, running).InheritAsync(request.Shared ?? new());
         await new MySqlChosenSettings(host).InheritAsync(request.Shared?.Chosen ?? new());
     }

@@ -98,6 +98,9 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
             case SetupStep.SetupAwaitCopy:
                 await AwaitCopyAsync(request);
                 break;
+            case SetupStep.SetupKeepData:
+                await KeepDataAsync(request);
+                break;
             case SetupStep.SetupAddAccounts:
                 await _sql.QueryAsync(PostgreSqlAccounts.Add(request, version));
                 break;
@@ -374,6 +377,26 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
     {
         await _server.StopAsync(StopMode.StopFast, progress: null, CancellationToken.None);
         await _server.StartAsync(progress: null, CancellationToken.None);
+    }
+
+    // A standby gets new passwords only by streaming. PostgreSQL itself refuses a source with another history.
+    private async Task KeepDataAsync(SetupRequest request)
+    {
+        if (await _sql.QueryAsync("SELECT pg_is_in_recovery()") is not ["t"])
+        {
+            throw new ActionFailedException("The server is not a standby, so it was not changed.");
+        }
+
+        // A clone has the name and the slot of its original, so it keeps only the other settings of its connection.
+        var former = (await _sql.ReadSettingsAsync())["primary_conninfo"].Value;
+        var source = new ActRequest { SourceHost = request.SourceHost, SourcePort = request.SourcePort };
+        var connection = StandbySettings.Connection(options, source, own: "", sources: former);
+        await _sql.QueryAsync([
+            $"ALTER SYSTEM SET primary_conninfo = {PostgreSqlServer.Quote(connection)}",
+            "ALTER SYSTEM SET primary_slot_name = ''",
+            "SELECT pg_reload_conf()",
+        ]);
+        await ConfigureAsync(request);
     }
 
     private async Task AwaitCopyAsync(SetupRequest request)

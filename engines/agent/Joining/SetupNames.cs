@@ -22,6 +22,7 @@ internal static class SetupNames
             SetupStep.SetupAddAccounts
             or SetupStep.SetupDropAccounts
             or SetupStep.SetupAwaitCopy
+            or SetupStep.SetupKeepData
             or SetupStep.SetupStandDown
             or SetupStep.SetupTakeOver
             or SetupStep.SetupRestoreAccounts => [request.Manager, request.Agent, request.Replica],

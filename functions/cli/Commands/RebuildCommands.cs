@@ -23,7 +23,7 @@ internal static class RebuildCommands
                 Start(
                     "add",
                     "Copy a cluster's data to a new server and make it a replica.",
-                    ("attach", "Copy nothing: the server was restored from a backup."),
+                    ("attach", "Copy nothing: the server is a clone, was renamed, or was restored from a backup."),
                     environment
                 ),
             },
@@ -72,18 +72,16 @@ internal static class RebuildCommands
                         : null;
                 if (joined is var (setup, host))
                 {
-                    if (run.Parsed.GetValue(other) || run.Parsed.GetValue(donor) is not null)
+                    if (run.Parsed.GetValue(donor) is not null)
                     {
-                        throw new CliException(
-                            ExitCodes.Usage,
-                            $"A joined host takes neither --attach nor --donor. If {host} replicates already, run 'ham4db protect {setup} {host}'."
-                        );
+                        throw new CliException(ExitCodes.Usage, "A joined host takes no --donor.");
                     }
 
                     var change = new SetupChange(run, setup, SetupAction.Add, [host])
                     {
                         IsConfirmed = run.Parsed.GetValue(confirm),
                         FromBackup = run.Parsed.GetValue(fromBackup),
+                        Attaches = run.Parsed.GetValue(other),
                     };
                     await change.RunAsync(
                         run.Parsed.GetValue(dryRun),

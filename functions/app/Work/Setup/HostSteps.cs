@@ -30,13 +30,15 @@ internal sealed class HostSteps(
             var primary = await members.FindPrimaryAsync(cluster, attempt.Cancellation);
             var answer = await agents.AskAsync(primary, new() { Step = SetupStep.SetupSurvey }, attempt.Cancellation);
             request = SetupAgents.WithAccounts(
-                SetupStep.SetupAwaitCopy,
+                cluster.Run.Attaches ? SetupStep.SetupKeepData : SetupStep.SetupAwaitCopy,
                 cluster,
                 ClusterAccounts.Decrypt(cluster.Accounts, enrollment.Keys.Secrets)!
             );
             request.Shared = answer.Shared
                 ?? throw SetupAttempt.NotYet($"The settings of {primary.Name} cannot be read.");
             request.Confirmed = cluster.Run.IsConfirmed;
+            (request.SourceHost, request.SourcePort) = (primary.Name, primary.Port);
+            request.Restarts = cluster.Run.Attaches;
         }
 
         request.Installs = true;
@@ -69,6 +71,7 @@ internal sealed class HostSteps(
     public async Task<string?> CopyAsync(SetupAttempt attempt)
     {
         var key = attempt.Host.Key;
+        var attaches = attempt.Cluster.Run.Attaches;
         var topology = await clusters.ProbeAsync(attempt);
         var state = await store.States.GetAsync(topology.ClusterId, attempt.Cancellation);
         switch (state.Rebuilds.FirstOrDefault(rebuild => rebuild.Uid == attempt.Uid))
@@ -76,30 +79,19 @@ internal sealed class HostSteps(
             case { Phase: RebuildPhase.Ended, Error: "" }:
                 return null;
             case { Phase: RebuildPhase.Ended } failed:
-                throw OperationException.Refused($"The copy to {key} failed: {failed.Error}");
+                throw OperationException.Refused(
+                    attaches ? $"{key} was not attached: {failed.Error}" : $"The copy to {key} failed: {failed.Error}"
+                );
             case { } running:
                 return running.Progress.Length > 0 ? $"{running.Phase}: {running.Progress}" : $"{running.Phase}.";
         }
 
-        // The rebuild is confirmed for a server without data, and any time may have passed since that was checked.
-        var answer = await agents.ChangeAsync(
-            attempt.Host,
-            new() { Step = SetupStep.SetupSurvey },
-            attempt.Cancellation
-        );
-        if (answer.HoldsData && !attempt.Cluster.Run.IsConfirmed)
-        {
-            throw OperationException.Refused($"{key} holds data now, so it was not replaced.");
-        }
-
-        var (plan, record) = await planning.PlanAsync(
-            topology.ClusterId,
-            new(key, RebuildMode.Add, IsConfirmed: true, FromBackup: attempt.Cluster.Run.FromBackup),
-            attempt.Cancellation
-        );
+        var request = attaches ? new(key, RebuildMode.Attach) : await RequestCopyAsync(attempt);
+        var (plan, record) = await planning.PlanAsync(topology.ClusterId, request, attempt.Cancellation);
         if (plan.Refusals.Count > 0)
         {
-            throw SetupAttempt.NotYet(string.Join(' ', plan.Refusals));
+            string[] advice = attaches ? ["If it cannot follow the primary, use --confirm instead of --attach."] : [];
+            throw SetupAttempt.NotYet(string.Join(' ', plan.Refusals.Concat(advice)));
         }
 
         // The cluster's monitor starts the rebuild's orchestration.
@@ -112,7 +104,9 @@ internal sealed class HostSteps(
             record,
             attempt.Cancellation
         );
-        return isOpen ? "Copy." : throw SetupAttempt.NotYet($"A recovery is running, or another rebuild uses {key}.");
+        return isOpen
+            ? $"{record.Phase}."
+            : throw SetupAttempt.NotYet($"A recovery is running, or another rebuild uses {key}.");
     }
 
     public async Task LeaveAsync(SetupAttempt attempt)
@@ -143,6 +137,20 @@ internal sealed class HostSteps(
         {
             await instances.ForgetAsync(host.Key, attempt.Caller, attempt.Cancellation);
         }
+    }
+
+    // The rebuild is confirmed for a server without data, and any time may have passed since that was checked.
+    private async Task<RebuildRequest> RequestCopyAsync(SetupAttempt attempt)
+    {
+        var (key, run) = (attempt.Host.Key, attempt.Cluster.Run);
+        var answer = await agents.ChangeAsync(
+            attempt.Host,
+            new() { Step = SetupStep.SetupSurvey },
+            attempt.Cancellation
+        );
+        return answer.HoldsData && !run.IsConfirmed
+            ? throw OperationException.Refused($"{key} holds data now, so it was not replaced.")
+            : new(key, RebuildMode.Add, IsConfirmed: true, FromBackup: run.FromBackup);
     }
 
     // The slot would retain WAL on the source until its disk is full.

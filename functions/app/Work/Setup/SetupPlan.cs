@@ -26,6 +26,8 @@ internal sealed class SetupPlan(string name, SetupAction action, IReadOnlyList<s
 
     public bool IsConfirmed { get; init; }
 
+    public bool Attaches { get; init; }
+
     public bool FromBackup { get; private set; }
 
     public bool DropsOtherAccounts { get; set; }
@@ -80,6 +82,7 @@ internal sealed class SetupPlan(string name, SetupAction action, IReadOnlyList<s
             Actor = actor,
             Degrades = Degrades,
             IsConfirmed = IsConfirmed,
+            Attaches = Attaches,
             FromBackup = FromBackup,
             DropsOtherAccounts = DropsOtherAccounts,
             Resumption = Resumption,

@@ -19,6 +19,8 @@ internal sealed partial class SetupPlanner(
     Ham4DbOptions options
 )
 {
+    private const uint AttachingRevision = 4;
+
     [GeneratedRegex("^[a-z][a-z0-9_-]{0,29}$", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex NamePattern { get; }
 
@@ -29,6 +31,7 @@ internal sealed partial class SetupPlanner(
         IReadOnlyList<string> named,
         ShortfallPolicy? whenTooFew,
         bool isConfirmed,
+        bool attaches,
         CancellationToken cancellationToken
     )
     {
@@ -52,6 +55,7 @@ internal sealed partial class SetupPlanner(
         var plan = new SetupPlan(name, action, named, existing)
         {
             IsConfirmed = isConfirmed && action == SetupAction.Add,
+            Attaches = attaches,
         };
         switch (action)
         {
@@ -81,21 +85,49 @@ internal sealed partial class SetupPlanner(
         string host,
         SetupAnswer answer,
         bool isFirst,
-        bool isMonitored
+        bool isMonitored,
+        bool isPostgreSql
     )
     {
         if (isMonitored || (isFirst && answer.IsReplica))
         {
             yield return $"{host} replicates or is monitored already. Use 'ham4db protect' for an existing cluster.";
         }
+        else if (plan.Attaches)
+        {
+            if (answer.Revision < AttachingRevision)
+            {
+                yield return $"The agent of {host} is too old to keep its data. Upgrade it.";
+            }
+            else if (!answer.IsReplica && (isPostgreSql || !answer.HoldsData))
+            {
+                yield return $"{host} is no replica with the cluster's data, so it needs a copy. Use --confirm instead of --attach.";
+            }
+        }
         else if (!isFirst && (answer.HoldsData || answer.IsReplica) && !plan.IsConfirmed)
         {
             var advice =
                 plan.Action == SetupAction.Add
-                    ? "Add --confirm to replace it with a copy."
+                    ? "Add --attach if that is this cluster's data, or --confirm to replace it with a copy."
                     : "Only the first host of a new cluster can hold data. Use 'ham4db protect' for an existing cluster.";
             yield return $"{host} holds data. {advice}";
         }
+    }
+
+    private static void PlanReplica(SetupPlan plan, string host)
+    {
+        if (plan.Attaches)
+        {
+            // A standby's agent needs the replication account before it can configure the source.
+            plan.UpdateAgents([host]);
+            plan.Add(SetupTaskKind.Install, $"Configure {host} under its own name, and restart it if necessary.", host);
+            plan.Add(SetupTaskKind.Copy, $"Let {host} replicate with the data that it has.", host);
+            return;
+        }
+
+        plan.Add(SetupTaskKind.Install, $"Configure {host}, with the primary's limits and SQL behavior.", host);
+        plan.UpdateAgents([host]);
+        plan.Add(SetupTaskKind.Copy, $"Copy the data to {host}, and let it replicate.", host);
     }
 
     private static IEnumerable<string> DescribeFailed(SetupPlan plan, ClusterTopology? topology) =>
@@ -222,8 +254,11 @@ internal sealed partial class SetupPlanner(
         var primary = answers.GetValueOrDefault(first ?? topology?.Primary?.Key.Host ?? "");
         foreach (var host in added)
         {
-            var isMonitored = directory.Contains(options.Stored.FindHost(host)!.Key);
-            plan.Refusals.AddRange(WhyNotAdd(plan, host, answers[host], isFirst: host == first, isMonitored));
+            var key = options.Stored.FindHost(host)!.Key;
+            var isPostgreSql = key.Engine == DatabaseEngine.PostgreSql;
+            plan.Refusals.AddRange(
+                WhyNotAdd(plan, host, answers[host], isFirst: host == first, directory.Contains(key), isPostgreSql)
+            );
             var unequal = answers[host]
                 .Shared?.Fixed.Where(setting =>
                     primary?.Shared?.Fixed.GetValueOrDefault(setting.Key, setting.Value) is { } other
@@ -270,9 +305,7 @@ internal sealed partial class SetupPlanner(
 
         foreach (var host in copies)
         {
-            plan.Add(SetupTaskKind.Install, $"Configure {host}, with the primary's limits and SQL behavior.", host);
-            plan.UpdateAgents([host]);
-            plan.Add(SetupTaskKind.Copy, $"Copy the data to {host}, and let it replicate.", host);
+            PlanReplica(plan, host);
         }
 
         if (copies.Count > 0 && primary is { HoldsData: true })

@@ -30,6 +30,9 @@ internal sealed class SetupChange(
     /// <summary>The hosts that are added restore a backup.</summary>
     public bool FromBackup { get; init; }
 
+    /// <summary>The hosts that are added keep their data.</summary>
+    public bool Attaches { get; init; }
+
     /// <summary>The change ends before a rolling restart.</summary>
     public bool NoSwitchover { get; init; }
 
@@ -46,6 +49,7 @@ internal sealed class SetupChange(
                 whenTooFew,
                 confirm = IsConfirmed,
                 fromBackup = FromBackup ? true : (bool?)null,
+                attach = Attaches ? true : (bool?)null,
                 noSwitchover = NoSwitchover ? true : (bool?)null,
             },
             WithoutNulls

@@ -3219,6 +3219,8 @@ export interface components {
             fromBackup?: null | boolean;
             /** @description For protect: end before a rolling restart, so that a router can be added first. */
             noSwitchover?: null | boolean;
+            /** @description For add: the hosts have the cluster's data, and keep it. */
+            attach?: null | boolean;
         };
         /**
          * @description The state of a change.

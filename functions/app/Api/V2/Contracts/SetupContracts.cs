@@ -43,13 +43,15 @@ internal sealed record JoinTokenView(string Token, string Manager, DateTimeOffse
 /// <param name="Confirm">For add: the data that the hosts hold may be replaced.</param>
 /// <param name="FromBackup">For add: the agents restore a backup instead of copying a server.</param>
 /// <param name="NoSwitchover">For protect: end before a rolling restart, so that a router can be added first.</param>
+/// <param name="Attach">For add: the hosts have the cluster's data, and keep it.</param>
 internal sealed record SetupBody(
     SetupAction? Action = null,
     IReadOnlyList<string>? Hosts = null,
     ShortfallPolicy? WhenTooFew = null,
     bool? Confirm = null,
     bool? FromBackup = null,
-    bool? NoSwitchover = null
+    bool? NoSwitchover = null,
+    bool? Attach = null
 );
 
 /// <summary>The plan or progress of a change of the setup.</summary>

@@ -85,6 +85,11 @@ internal sealed class SetupEndpoints(
             throw OperationException.Invalid("fromBackup applies only to the action add.");
         }
 
+        if (body.Attach == true && (action != SetupAction.Add || body.FromBackup == true))
+        {
+            throw OperationException.Invalid("attach applies only to the action add, and not with fromBackup.");
+        }
+
         if (body.NoSwitchover == true && action != SetupAction.Protect)
         {
             throw OperationException.Invalid("noSwitchover applies only to the action protect.");
@@ -116,6 +121,7 @@ internal sealed class SetupEndpoints(
             hosts,
             body.WhenTooFew,
             body.Confirm == true,
+            body.Attach == true,
             cancellationToken
         );
         if (body.FromBackup == true)

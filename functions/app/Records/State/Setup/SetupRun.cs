@@ -24,6 +24,9 @@ public sealed record SetupRun : StoredRecord
     /// <summary>The hosts that are added restore a backup instead of copying a server.</summary>
     public bool FromBackup { get; init; }
 
+    /// <summary>The hosts that are added have the cluster's data, and keep it.</summary>
+    public bool Attaches { get; init; }
+
     /// <summary>The set of accounts that is not in use may be enabled, with passwords that the managers do not know.</summary>
     public bool DropsOtherAccounts { get; init; }
 
@@ -136,7 +139,7 @@ public enum SetupTaskKind
     /// <summary>Makes the first server of a new cluster writable.</summary>
     Open,
 
-    /// <summary>Makes a server a replica with a copy of the data.</summary>
+    /// <summary>Makes a server a replica, with a copy of the data unless the run attaches it.</summary>
     Copy,
 
     /// <summary>With a host, enables GTIDs on that MySQL primary and its replicas. Without, aligns the replicas.</summary>

@@ -1,0 +1,46 @@
+namespace Ham4Db.Production.Tests;
+
+/// <summary>A host that has the cluster's data becomes a replica under a new name, without a copy.</summary>
+public sealed class AttachTests(Supplies supplies)
+{
+    [Theory, LongData("mariadb"), LongData("postgresql"), LongData("mysql")]
+    public async Task A_clone_and_a_renamed_host_keep_their_data(string engine)
+    {
+        if (engine == "mysql")
+        {
+            await supplies.AddMySqlAsync();
+        }
+
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { WaitsForever = true };
+        await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
+        await shop.FollowManualAsync(skips: "ham4db storage share shop");
+        await shop.StartWritingAsync();
+
+        await shop.SurviveAsync("clone", async () =>
+        {
+            await lab.CloneAsync("db2", "db4");
+            await AttachAsync(lab, shop, host: "db4", name: "db4");
+            shop.Servers.Add("db4");
+        });
+
+        // The removal replaces the passwords, so this server returns without the present accounts.
+        await shop.SurviveAsync("new name", async () =>
+        {
+            await shop.RunAsync("m1", "ham4db hosts remove db3");
+            await AttachAsync(lab, shop, host: "db3", name: "10.0.0.13");
+        });
+        await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
+    // A copy would be another directory.
+    private static async Task AttachAsync(Lab lab, Shop shop, string host, string name)
+    {
+        var identify = $"stat -c %i {(lab.IsPostgreSql ? "/var/lib/postgresql/*/main" : "/var/lib/mysql")}";
+        var directory = await lab.RunAsync(host, identify);
+        await shop.FollowAsync("lost-hosts.md", ["clone"], text =>
+            text == "db4" ? host : text.Replace("db4", name, StringComparison.Ordinal)
+        );
+        Assert.Equal(directory, await lab.RunAsync(host, identify));
+    }
+}
