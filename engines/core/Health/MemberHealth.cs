@@ -79,7 +79,7 @@ public static class MemberHealth
             HealthCode.ReplicaUnreachable,
             HealthState.Degraded,
             (facts, member) => !IsExcused(member) && IsNotRunning(member) && HasAgents(facts),
-            names => $"These members are not running: {names}. If one cannot start, the next command shows why.",
+            names => $"These members are not running: {names}. If one cannot start, 'ham4db start' shows why.",
             (_, member) => $"ham4db start {member.Key}"
         ),
         new(
@@ -96,6 +96,14 @@ public static class MemberHealth
             names =>
                 $"An error has stopped replication on {names}. Unless you correct it there, they need a new copy of the data.",
             (facts, _) => Repair(facts)
+        ),
+        new(
+            HealthCode.ReplicaNotReplicating,
+            HealthState.Degraded,
+            (_, member) => !IsExcused(member) && member is { HasDeparted: true, Snapshot.IsReadOnly: false },
+            names =>
+                $"These members were promoted by hand, and accept writes that the cluster does not get: {names}. Remove or rebuild them.",
+            (_, member) => $"ham4db rebuild {member.Key} --dry-run"
         ),
         new(
             HealthCode.ReplicaNotReplicating,

@@ -30,10 +30,7 @@ public static class ResumeRules
     public static IEnumerable<string> FindDivergence(ClusterTopology earlier, ClusterTopology later, PausedData paused)
     {
         var roots = later
-            .Members.Values.Where(member =>
-                member is { IsLastCheckValid: true, IsDemoted: false, HasDeparted: false }
-                && later.IsPrimary(member.Key)
-            )
+            .Members.Values.Where(member => ActsAsPrimary(later, member))
             .Select(member => member.Snapshot)
             .ToList();
         return roots switch
@@ -44,7 +41,10 @@ public static class ResumeRules
                 $"{silent.Key} cannot be compared with its replicas: {silent.LastCheckError}",
             ],
             [] => ["No server is a primary."],
-            _ => [$"These servers replicate from no other: {string.Join(", ", roots.Select(root => root.Key))}."],
+            _ =>
+            [
+                $"These servers replicate from no other, so each acts as a primary: {string.Join(", ", roots.Select(root => root.Key))}.",
+            ],
         };
     }
 
@@ -64,6 +64,15 @@ public static class ResumeRules
             ? $"{member.Key} had nothing that {source.Key} lacks{seen}."
             : $"{member.Key} loses {own.Amount(own.CountBeyond(kept))} that {source.Key} lacked{seen}: {own.Subtract(kept)}.";
     }
+
+    // A replica that is promoted beside a working primary counts as departed, and nothing would fence it after the pause.
+    private static bool ActsAsPrimary(ClusterTopology topology, ClusterMember member) =>
+        member switch
+        {
+            { IsLastCheckValid: false } or { IsDemoted: true } => false,
+            { HasDeparted: true } => !member.Snapshot.IsReadOnly,
+            _ => topology.IsPrimary(member.Key) || topology.IsRival(member),
+        };
 
     private static IEnumerable<string> FindLost(InstanceSnapshot primary, PausedData paused)
     {

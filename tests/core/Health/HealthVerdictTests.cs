@@ -150,6 +150,23 @@ public sealed class HealthVerdictTests
     }
 
     [Fact]
+    public void A_replica_that_was_promoted_by_hand_is_said_to_accept_writes()
+    {
+        var fleet = TestFleet
+            .Oracle()
+            .Snapshot([4], server => server with { Replication = null, IsReadOnly = false })
+            .Member([4], member => member with { HasDeparted = true });
+
+        var reason = Assert.Single(HealthVerdict.Judge(Facts(fleet)).Reasons);
+
+        Assert.Contains(
+            "accept writes that the cluster does not get: testhost:4",
+            reason.Description,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
     public void A_replica_that_is_downtimed_or_delayed_on_purpose_is_no_problem()
     {
         var health = HealthVerdict.Judge(Facts(TestFleet.Oracle().Invalid(3).Downtimed(3).Delay(3600, 4).Lag(3601, 4)));

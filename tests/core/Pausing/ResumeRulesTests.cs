@@ -22,6 +22,17 @@ public sealed class ResumeRulesTests
             fleet => fleet.Snapshot([2], server => server with { Replication = null, IsReadOnly = false }),
             "replicate from no other"
         ),
+        ["a replica was promoted, and has departed"] = (
+            fleet =>
+                fleet
+                    .Snapshot([2], server => server with { Replication = null, IsReadOnly = false })
+                    .Member([2], member => member with { HasDeparted = true }),
+            "replicate from no other"
+        ),
+        ["a stopped replica was made writable"] = (
+            fleet => fleet.NoReceiver(2).NoApplier(2).Snapshot([2], server => server with { IsReadOnly = false }),
+            "replicate from no other"
+        ),
     };
 
     public static TheoryData<string> Names => [.. Situations.Keys];
