@@ -44,17 +44,7 @@ public sealed class TrustTests(Supplies supplies)
             await lab.RunAsync("db2", "grep -E 'ham4db_(agent|manager)_b' /etc/ham4db/host/settings.json");
             await shop.RunAsync("m1", "ham4db protect shop");
         });
-        await shop.SurviveAsync("no backup", async () =>
-        {
-            await lab.RunAsync(
-                "m1",
-                "systemctl stop ham4db; rm -r /var/lib/ham4db/* /etc/ham4db/*; touch /etc/ham4db/ham4db.env"
-            );
-            await shop.RunAsync("m1", "ham4db init");
-            await JoinAllAsync(shop, "m1:3000 --replace");
-            await shop.RunAsync("m1", "ham4db protect shop db1 db2 db3");
-            await shop.RunAsync("lb1", Manual.Commands.Single(line => line.Host == "lb1").Command);
-        });
+        await shop.SurviveAsync("no backup", () => StartWithoutBackupAsync(lab, shop));
         Assert.Equal("db1", await shop.FindPrimaryAsync());
 
         await shop.SurviveAsync("reinstalled agent", async () =>
@@ -65,6 +55,27 @@ public sealed class TrustTests(Supplies supplies)
             await shop.RunAsync("m1", "ham4db protect shop");
         });
         await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_new_manager_locks_the_lost_ones_out_of_their_store_and_shares_its_own(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { WaitsForever = true };
+        await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+        var password = await lab.RunAsync("m1", "grep -oP '://ham4db_store:\\K[^@]+' /etc/ham4db/ham4db.env");
+        var login = lab.IsPostgreSql
+            ? $"psql postgresql://ham4db_store:{password}@db1/ham4db_store -c 'SELECT 1'"
+            : $"mariadb -h db1 -u ham4db_store -p{password} -e 'SELECT 1'";
+        await lab.RunAsync("db2", login);
+
+        await shop.SurviveAsync("no backup", () => StartWithoutBackupAsync(lab, shop));
+        await lab.RefusedAsync("db2", login);
+
+        await lab.QueryAsync("db1", "DROP DATABASE ham4db_store");
+        await shop.SurviveAsync("shared store", () => shop.RunAsync("m1", OneManager));
     }
 
     [LongFact]
@@ -147,6 +158,18 @@ public sealed class TrustTests(Supplies supplies)
         Assert.DoesNotContain("accepted", await AskRouterAsync(lab), StringComparison.Ordinal);
         await shop.SurviveAsync("passwords", () => shop.RunAsync("m2", "ham4db rotate-passwords shop"));
         await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+    }
+
+    private static async Task StartWithoutBackupAsync(Lab lab, Shop shop)
+    {
+        await lab.RunAsync(
+            "m1",
+            "systemctl stop ham4db; rm -r /var/lib/ham4db/* /etc/ham4db/*; touch /etc/ham4db/ham4db.env"
+        );
+        await shop.RunAsync("m1", "ham4db init");
+        await JoinAllAsync(shop, "m1:3000 --replace");
+        await shop.RunAsync("m1", "ham4db protect shop db1 db2 db3");
+        await shop.RunAsync("lb1", Manual.Commands.Single(line => line.Host == "lb1").Command);
     }
 
     private static async Task SwitchOneManagerAsync(Lab lab, Shop shop)

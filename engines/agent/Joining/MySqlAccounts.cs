@@ -46,20 +46,17 @@ internal sealed class MySqlAccounts(bool isMariaDb, Version version, MySqlPasswo
     public IEnumerable<string> AddDatabase(SetupRequest request) =>
         AddOwner(request).Prepend($"CREATE DATABASE IF NOT EXISTS `{request.Database}`");
 
+    /// <summary>The same for a server that may have the owner with an older password.</summary>
+    public IEnumerable<string> RestoreDatabase(SetupRequest request) =>
+        AddDatabase(request).Append($"ALTER USER '{request.Owner.User}'@'%' {hash.Identify(request.Owner.Password)}");
+
     /// <summary>The accounts of the request, and the owner of the managers' store if it names one.</summary>
     public IEnumerable<string> Restore(SetupRequest request) =>
         request.Owner is null ? Add(request) : Add(request).Concat(AddOwner(request));
 
     /// <summary>The same for a server that may lack the store's database, or have its owner with an older password.</summary>
     public IEnumerable<string> RestoreAll(SetupRequest request) =>
-        request.Owner is null
-            ? Add(request)
-            :
-            [
-                .. Add(request),
-                .. AddDatabase(request),
-                $"ALTER USER '{request.Owner.User}'@'%' {hash.Identify(request.Owner.Password)}",
-            ];
+        request.Owner is null ? Add(request) : Add(request).Concat(RestoreDatabase(request));
 
     private IEnumerable<string> AddOwner(SetupRequest request) =>
         [

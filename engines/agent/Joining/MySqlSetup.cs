@@ -70,6 +70,9 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
                 await WriteAsync(running, accounts.Drop(request));
                 await DisconnectAsync(request.Replica.User);
                 break;
+            case SetupStep.SetupAddDatabase when request.Confirmed:
+                await WriteAsync(running, accounts.RestoreDatabase(request));
+                break;
             case SetupStep.SetupAddDatabase:
                 await WriteAsync(running, accounts.AddDatabase(request));
                 break;

@@ -208,7 +208,9 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
             );
         }
 
-        await _sql.QueryAsync(PostgreSqlAccounts.AddDatabase(request));
+        await _sql.QueryAsync(
+            request.Confirmed ? PostgreSqlAccounts.RestoreDatabase(request) : PostgreSqlAccounts.AddDatabase(request)
+        );
     }
 
     private async Task<SetupAnswer> SurveyAsync(SetupRequest request, int version)

@@ -9,6 +9,7 @@ internal sealed class AccountSteps(
     Enrollment enrollment,
     SetupAgents agents,
     ManagedMembers members,
+    OwnedDatabases databases,
     EngineRegistry engines,
     TimeProvider time
 )
@@ -121,6 +122,11 @@ internal sealed class AccountSteps(
             SetupAgents.WithAccounts(SetupStep.SetupDropAccounts, attempt.Cluster, retired),
             attempt.Cancellation
         );
+        if (other is not null)
+        {
+            await databases.ReclaimStoreAsync(attempt.Cluster, attempt.Cancellation);
+        }
+
         await attempt.SaveAsync(now => now with { SpareAccounts = null });
     }
 

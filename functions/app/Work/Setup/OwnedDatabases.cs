@@ -1,8 +1,10 @@
 using System.Text.RegularExpressions;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
+using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Work;
 
@@ -11,7 +13,8 @@ internal sealed partial class OwnedDatabases(
     Enrollment enrollment,
     SetupAgents agents,
     ManagedMembers members,
-    FleetStore store
+    FleetStore store,
+    Ham4DbOptions options
 )
 {
     public const string NameRule =
@@ -47,9 +50,39 @@ internal sealed partial class OwnedDatabases(
         var survey = await agents.ChangeAsync(primary, new() { Step = SetupStep.SetupSurvey }, cancellationToken);
         if (survey.Accounts.Contains(database) && !cluster.Databases.ContainsKey(database))
         {
-            throw OperationException.Refused($"The account {database} exists, and Ham4Db does not know its password.");
+            throw OperationException.Refused(
+                $"The account {database} exists, and Ham4Db does not know its password. If nothing uses it, drop it and its database on the primary."
+            );
         }
 
+        return await AddAsync(name, primary, database, replacesPassword: false, cancellationToken);
+    }
+
+    /// <summary>Gives the store's account of lost managers a password that they do not know. Their database stays.</summary>
+    public async Task ReclaimStoreAsync(ManagedCluster cluster, CancellationToken cancellationToken)
+    {
+        // A manager with a shared store may reach that very account by any address.
+        if (StoreAddress.IsOne(options.Storage))
+        {
+            return;
+        }
+
+        var primary = await members.FindPrimaryAsync(cluster, cancellationToken);
+        var survey = await agents.ChangeAsync(primary, new() { Step = SetupStep.SetupSurvey }, cancellationToken);
+        if (survey.Accounts.Contains(SharedStoreDatabase.Name))
+        {
+            await AddAsync(cluster.Name, primary, SharedStoreDatabase.Name, replacesPassword: true, cancellationToken);
+        }
+    }
+
+    private async Task<(ManagedCluster Cluster, string Password)> AddAsync(
+        string name,
+        JoinedHost primary,
+        string database,
+        bool replacesPassword,
+        CancellationToken cancellationToken
+    )
+    {
         var secret = enrollment.Keys.Secrets;
         var stored = await store.Setups.ChangeAsync(
             name,
@@ -71,6 +104,7 @@ internal sealed partial class OwnedDatabases(
             Step = SetupStep.SetupAddDatabase,
             Database = database,
             Owner = new() { User = database, Password = password },
+            Confirmed = replacesPassword,
         };
         await agents.ChangeAsync(primary, request, cancellationToken);
         return (stored, password);
