@@ -282,7 +282,9 @@ public sealed class DetachableTableStore : ITableStore, IChangeFeed, IAsyncDispo
 
     private ITableStore Holding(string table, ITableStore store) =>
         store == _local && _tables.SharedOnly.Contains(table)
-            ? throw new StoreUnavailableException("This manager is working on its local copy. Try again.")
+            ? throw new StoreUnavailableException(
+                "This manager is working on its local copy. Try again when the store's cluster accepts writes and is not paused."
+            )
             : store;
 
     // A read of the change feed can be answered from memory, which says nothing about the store.

@@ -161,7 +161,8 @@ internal sealed class ApiClient : IDisposable
                     "Check whether the manager uses http or https, and that this host trusts its CA, for example through SSL_CERT_FILE.",
                 HttpRequestError.ResponseEnded =>
                     "If the manager has stopped, it may still complete this request when it returns: see 'ham4db recoveries'. Otherwise, check whether it uses http or https.",
-                _ => "Start the manager with 'ham4db up', or set its address with --api or HAM4DB_API.",
+                _ =>
+                    "Start the manager with 'systemctl start ham4db' or 'ham4db up', or set its address with --api or HAM4DB_API.",
             };
             throw new CliException(
                 ExitCodes.Unreachable,

@@ -1,3 +1,4 @@
+using Ham4Db.Functions.Configuration;
 using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Fleet;
@@ -13,6 +14,7 @@ public sealed class ManagerHeartbeats(
     OwnCertificates certificates,
     SharedKeys keys,
     DataDiskCheck disk,
+    Ham4DbOptions options,
     TimeProvider time,
     ILogger<ManagerHeartbeats> logger
 )
@@ -96,6 +98,7 @@ public sealed class ManagerHeartbeats(
                     .. _seen
                         .Values.Where(seen => isKnown && IsSilentFor(seen, MissingAfter) && !IsReplaced(seen.Record!))
                         .Select(seen => seen.Record!)
+                        .Where(record => !IsRemoved(record))
                         .OrderBy(record => record.Name, StringComparer.Ordinal),
                 ];
             }
@@ -216,6 +219,12 @@ public sealed class ManagerHeartbeats(
             !living.Any(other =>
                 other.Name != manager.Name && other.Address == manager.Address && manager.At < other.StartedAt
             )
+        );
+
+    // A restore of the store brings back the heartbeat of a manager that was removed later.
+    private bool IsRemoved(ManagerRecord manager) =>
+        options.Stored.Hosts.Any(host =>
+            host is { IsManager: true, RemovedAt: not null } && host.ManagerUrl == manager.Address.TrimEnd('/')
         );
 
     private bool IsLiving(Seen seen) => time.GetElapsedTime(seen.Since) < Silence;

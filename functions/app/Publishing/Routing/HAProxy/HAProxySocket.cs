@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Net.Security;
+using System.Net.Sockets;
 using System.Text;
 using Ham4Db.Functions.Configuration;
 
@@ -54,7 +56,7 @@ internal static class HAProxySocket
         var buffer = new byte[4096];
         while (answer.Length < MaxAnswerBytes)
         {
-            var read = await stream.ReadAsync(buffer, cancellationToken);
+            var read = await ReadAsync(stream, buffer, cancellationToken);
             if (read == 0)
             {
                 return answer.ToString();
@@ -64,5 +66,22 @@ internal static class HAProxySocket
         }
 
         throw new RouterException("its response is too long");
+    }
+
+    // With TLS 1.3, the refusal of a client's certificate arrives only after the handshake.
+    private static async Task<int> ReadAsync(Stream stream, byte[] buffer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await stream.ReadAsync(buffer, cancellationToken);
+        }
+        catch (IOException exception)
+            when (stream is SslStream && exception.InnerException is { } and not SocketException)
+        {
+            throw new IOException(
+                "it has ended the TLS session; check that it accepts this manager's certificate",
+                exception
+            );
+        }
     }
 }
