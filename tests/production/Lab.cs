@@ -56,6 +56,8 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
         _hosts.Add(clone);
         await ControlAsync("clone", original, clone, $"{Numbers[clone]}");
         await ControlAsync("on", original);
+        await UntilAsync("m1", "ham4db status | grep 'all healthy'");
+        await ControlAsync("on", clone);
     }
 
     public Task InstallAsync(string host, string packages = "/mnt") =>

@@ -3,7 +3,7 @@
 #   hosts.sh DIRECTORY image ARCHIVE RELEASE PACKAGE...   builds what the hosts boot from
 #   hosts.sh DIRECTORY newer ARCHIVE RELEASE PACKAGE...   puts what they need for an upgrade to RELEASE in /mnt/RELEASE
 #   hosts.sh DIRECTORY add HOST NUMBER [UNIT]             boots a host at 10.0.0.NUMBER; of the servers, only UNIT runs
-#   hosts.sh DIRECTORY clone HOST NEW NUMBER              boots a copy of the disk of a host that is off
+#   hosts.sh DIRECTORY clone HOST NEW NUMBER              copies the disk of a host that is off, for "on NEW"
 #   hosts.sh DIRECTORY run HOST COMMANDS                  runs shell commands there; /mnt is DIRECTORY/share, and all share /srv
 #   hosts.sh DIRECTORY client COMMANDS                    runs them on the hosts' network, outside any host
 #   hosts.sh DIRECTORY beside PROGRAM ARGUMENT...         runs a program of this machine on that network
@@ -64,7 +64,6 @@ do_clone() {
   mkdir -p "$lab/hosts/$2/root"
   echo "$3" >"$lab/hosts/$2/number"
   cp --sparse=always "$lab/hosts/$1/disk" "$lab/hosts/$2/disk"
-  do_on "$2"
 }
 
 make_network() {

@@ -84,6 +84,11 @@ internal sealed class SetupDriver(
                 SetupTaskKind.Configure => hosts.ConfigureAsync(attempt),
                 SetupTaskKind.Leave => hosts.LeaveAsync(attempt),
                 SetupTaskKind.Discover => clusters.DiscoverAsync(attempt),
+                SetupTaskKind.Open when attempt.Step.Host.Length > 0 => clusters.OperateAsync(
+                    attempt,
+                    "start-replica",
+                    attempt.Host.Key
+                ),
                 SetupTaskKind.Open => clusters.OpenAsync(attempt),
                 SetupTaskKind.EnableGtid when attempt.Step.Host.Length > 0 => adoption.EnableGtidModeAsync(attempt),
                 SetupTaskKind.EnableGtid => adoption.AlignReplicasAsync(attempt),

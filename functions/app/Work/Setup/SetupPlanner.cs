@@ -130,6 +130,24 @@ internal sealed partial class SetupPlanner(
         plan.Add(SetupTaskKind.Copy, $"Copy the data to {host}, and let it replicate.", host);
     }
 
+    // When a clone connects with its original's server_id, the original's receiver stops, and MariaDB shows no error.
+    private static void PlanOriginal(SetupPlan plan, string clone, SetupAnswer answer, ClusterTopology? topology)
+    {
+        var original = topology?.Members.Values.FirstOrDefault(member =>
+            member is { IsLastCheckValid: true, Snapshot: { IsReplica: true, ServerNumber: > 0 } }
+            && member.Snapshot.ServerNumber == answer.ServerNumber
+            && plan.Hosts.Contains(member.Key.Host)
+        );
+        if (original?.Key.Host is { } host)
+        {
+            plan.Add(
+                SetupTaskKind.Open,
+                $"Start replication on {host}, which its clone {clone} may have stopped.",
+                host
+            );
+        }
+    }
+
     private static IEnumerable<string> DescribeFailed(SetupPlan plan, ClusterTopology? topology) =>
         (topology?.Members.Values ?? [])
             .Where(member => !member.IsLastCheckValid && !plan.Named.Contains(member.Key.Host))
@@ -306,6 +324,7 @@ internal sealed partial class SetupPlanner(
         foreach (var host in copies)
         {
             PlanReplica(plan, host);
+            PlanOriginal(plan, host, answers[host], topology);
         }
 
         if (copies.Count > 0 && primary is { HoldsData: true })

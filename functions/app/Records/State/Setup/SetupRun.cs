@@ -136,7 +136,7 @@ public enum SetupTaskKind
     /// <summary>Monitors the cluster under its name.</summary>
     Discover,
 
-    /// <summary>Makes the first server of a new cluster writable.</summary>
+    /// <summary>With a host, starts its replication. Without, makes the first server of a new cluster writable.</summary>
     Open,
 
     /// <summary>Makes a server a replica, with a copy of the data unless the run attaches it.</summary>
