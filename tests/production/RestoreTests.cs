@@ -7,6 +7,12 @@ public sealed class RestoreTests(Supplies supplies)
 {
     private const string CountNotes = "SELECT count(*) FROM notes";
 
+    private const string BackUpPostgreSql =
+        "cd /; install -d -o postgres -m 700 /srv/other; runuser -u postgres -- pg_basebackup -D /srv/other -c fast";
+
+    private const string BackUpMariaDb =
+        "mariadb-backup --backup --target-dir=/srv/other && mariadb-backup --prepare --target-dir=/srv/other";
+
     // The backup's directory has the group root, as after "chown -R postgres", so Debian runs the server in that group.
     private const string RestorePostgreSql = """
         systemctl stop postgresql@17-main
@@ -112,20 +118,48 @@ public sealed class RestoreTests(Supplies supplies)
         await shop.SurviveAsync("failover", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
     }
 
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_manager_that_was_down_during_a_restore_leaves_the_restored_primary_alone(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { WaitsForever = true };
+        await lab.AddAsync(["m1", "m2", "lb1", .. shop.Servers]);
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+        var backedUpAt = DateTimeOffset.UtcNow - Margin;
+        await lab.RunAsync("db1", lab.IsPostgreSql ? BackUpPostgreSql : BackUpMariaDb);
+        await Task.Delay(Margin, TestContext.Current.CancellationToken);
+
+        await shop.RunAsync("m1", "ham4db pause shop --hold-applications");
+        await lab.UntilAsync("m2", "ham4db status | grep paused");
+        await lab.RunAsync("m2", "systemctl stop ham4db");
+        await lab.RunAsync("db1", lab.IsPostgreSql ? RestorePostgreSql : RestoreMariaDb);
+        shop.DiscardSince(backedUpAt);
+        await shop.RunAsync("m1", "ham4db resume shop --from db1 --confirm");
+
+        await shop.SurviveAsync("returning manager", async () =>
+        {
+            await lab.RunAsync("m2", "systemctl start ham4db");
+            await lab.UntilAsync("m2", "journalctl -u ham4db | grep 'shared store is reachable again'");
+        });
+        Assert.DoesNotContain("stale", await lab.RunAsync("m1", "ham4db audit --json"), StringComparison.Ordinal);
+        Assert.Equal("db1", await shop.FindPrimaryAsync());
+    }
+
     private static string BackUpStranger(Lab lab, string password)
     {
         const string Tables =
             "CREATE TABLE orders (id BIGINT PRIMARY KEY); CREATE TABLE notes (id INT PRIMARY KEY); INSERT INTO notes VALUES (1), (2), (3)";
         return lab.IsPostgreSql
             ? $"""
-                cd /; install -d -o postgres -m 700 /srv/other
+                cd /
                 runuser -u postgres -- psql -q -c "CREATE ROLE shop LOGIN PASSWORD '{password}'" -c 'CREATE DATABASE shop OWNER shop'
                 runuser -u postgres -- psql -q shop -c 'SET ROLE shop' -c '{Tables}'
-                runuser -u postgres -- pg_basebackup -D /srv/other -c fast
+                {BackUpPostgreSql}
                 """
             : $"""
                 mariadb -e "CREATE DATABASE shop; GRANT ALL ON shop.* TO shop IDENTIFIED BY '{password}'; USE shop; {Tables}"
-                mariadb-backup --backup --target-dir=/srv/other && mariadb-backup --prepare --target-dir=/srv/other
+                {BackUpMariaDb}
                 """;
     }
 

@@ -43,6 +43,32 @@ public sealed class TopologyReaderTests
         Assert.Equal(expected, findings.First(f => f.Instance == successor).Code);
     }
 
+    [Theory, InlineData(4, ""), InlineData(5, "0-1-9")]
+    public void A_loss_from_before_an_operator_chose_the_data_does_not_count(long probedAfterEpoch, string expected)
+    {
+        var fleet = new ScriptedFleet();
+        var key = fleet.AddCluster("db")[0];
+        var member = new ClusterMember
+        {
+            Snapshot = fleet[key].Snapshot(fleet),
+            LostAtRestart = "0-1-9",
+            ProbedAfterEpoch = probedAfterEpoch,
+        };
+        var state = new ClusterState
+        {
+            Term = new Term(key, default) { Epoch = 5, DataEpoch = 5 },
+        };
+
+        var topology = new TopologyReader(null!, null!, null!, new(), TimeProvider.System).Compose(
+            "c",
+            [member],
+            state
+        );
+        var probed = TopologyReader.Record(member, new(member.Snapshot, Failure: null), state, TimeProvider.System);
+
+        Assert.Equal((expected, expected), (topology.Members[key].LostAtRestart, probed.LostAtRestart));
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public void Its_successor_waits_for_replicas_if_it_was_made_to(bool usesSemiSync)
     {

@@ -142,7 +142,11 @@ internal static class TermView
         && term.Precedes(member)
         && LostInheritance.Find(member, members, term.Inherited) is { Length: > 0 } lost
             ? lost
-            : member.LostAtRestart;
+            : RememberedLoss(member, state);
+
+    /// <summary>What a probe has found the member to lack, unless an operator has chosen the cluster's data since.</summary>
+    public static string RememberedLoss(ClusterMember member, ClusterState state) =>
+        state.Term?.Voids(member) == true ? "" : member.LostAtRestart;
 
     /// <summary>Everything that a protected primary has acknowledged, if a failover has proven that; otherwise empty.</summary>
     /// <remarks>MySQL and MariaDB start read-only there, and a demoted server is never made writable.</remarks>

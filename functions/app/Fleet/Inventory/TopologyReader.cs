@@ -138,7 +138,7 @@ public sealed class TopologyReader(
                 LostAtRestart =
                     TermView.PredatesPromotion(before, state) && seen.StartedAt == state.Term!.Process
                         ? ""
-                        : before.LostAtRestart,
+                        : TermView.RememberedLoss(before, state),
                 RestartedReadOnly = before.RestartedReadOnly || state.Term?.OwesWritesTo(seen) == true,
                 BeforeReverting = state.Term?.IsRevertedBy(seen) == true ? before.BeforeReverting ?? before : null,
             };

@@ -42,6 +42,20 @@ public sealed class DetachedTerm(
             && copy.Demoted.All(demoted => demoted.Key != key);
     }
 
+    /// <summary>Whether an operator has chosen the cluster's data since this manager last had the store.</summary>
+    public async Task<bool> HasMissedRestoreAsync()
+    {
+        if (store.DetachedSince is null)
+        {
+            return false;
+        }
+
+        var state = cluster.State;
+        List<InstanceKey> members = [.. cluster.Instances.Keys.Order()];
+        var copy = await terms.ReadLatestAsync(cluster.Id, state, members, AgentTerms.ReadTimeout);
+        return copy?.Term?.DataEpoch > state.Term?.DataEpoch;
+    }
+
     /// <summary>Takes a newer term from the agents, or gives them the end of this manager's own change.</summary>
     /// <returns>Whether nothing may be decided on the present view.</returns>
     public async Task<bool> IsBehindAsync(

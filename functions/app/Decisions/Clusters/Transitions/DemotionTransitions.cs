@@ -176,6 +176,7 @@ internal static class DemotionTransitions
             Term = new Term(accept.Key, now)
             {
                 Epoch = state.Epoch + 1,
+                DataEpoch = state.Term?.DataEpoch ?? 0,
                 IsProtected = state.Term is { IsProtected: true },
             },
             Demoted = [.. state.Demoted.Where(d => d.Key != accept.Key), .. displaced],

@@ -317,6 +317,7 @@ internal static class RecoveryTransitions
             return new Term(successor, now)
             {
                 Epoch = closed.Epoch,
+                DataEpoch = state.Term?.DataEpoch ?? 0,
                 Process = process,
                 Inherited = closed.Plan?.Steps.LastOrDefault(step => step.Kind == PlanStepKind.WaitForApply)?.GtidSet
                     ?? "",

@@ -23,7 +23,7 @@ internal static class ResumeTransitions
         return state with
         {
             Epoch = epoch,
-            Term = new(request.Primary, now) { Epoch = epoch },
+            Term = new(request.Primary, now) { Epoch = epoch, DataEpoch = epoch },
             Desired = new()
             {
                 Revision = state.Desired.Revision + 1,

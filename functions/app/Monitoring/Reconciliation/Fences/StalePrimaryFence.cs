@@ -13,6 +13,7 @@ public sealed class StalePrimaryFence(
     MonitoredCluster cluster,
     EngineRegistry engines,
     GlobalSwitchCache globalSwitch,
+    DetachedTerm detached,
     Ham4DbOptions options
 )
 {
@@ -40,6 +41,12 @@ public sealed class StalePrimaryFence(
         // Downtimes and disabled recoveries show that an operator is at work, as during a planned restore.
         var everywhere = await globalSwitch.ReadAsync(cancellationToken);
         if (everywhere.AreRecoveriesDisabled || cluster.State.AreRecoveriesDisabled)
+        {
+            return;
+        }
+
+        // The agents' answers also show a pause that this manager has not heard of.
+        if (await detached.HasMissedRestoreAsync() || ObserveOnly.Applies(options, topology))
         {
             return;
         }

@@ -29,6 +29,12 @@ public sealed record Term(InstanceKey Key, DateTimeOffset At) : StoredRecord
     /// <summary>The cluster was protected, and only failures have happened to it since.</summary>
     public bool IsProtected { get; init; }
 
+    /// <summary>The epoch of the latest <c>ham4db resume --from</c>, which later terms keep; 0 if there has been none.</summary>
+    public long DataEpoch { get; init; }
+
+    /// <summary>Whether what a manager remembers of a member is about data that an operator has replaced since.</summary>
+    public bool Voids(ClusterMember member) => member.ProbedAfterEpoch < DataEpoch;
+
     /// <summary>Whether the member's snapshot was taken after the latest promotion.</summary>
     public bool Precedes(ClusterMember member) =>
         Epoch > 0 && member.ProbedAfterEpoch is { } probed ? probed >= Epoch : member.Snapshot.SeenAt >= At;
