@@ -71,6 +71,8 @@ public sealed class TrustTests(Supplies supplies)
             : $"mariadb -h db1 -u ham4db_store -p{password} -e 'SELECT 1'";
         await lab.RunAsync("db2", login);
 
+        // Only the lost managers could have ended this pause.
+        await shop.RunAsync("m1", "ham4db pause shop");
         await shop.SurviveAsync("no backup", () => StartWithoutBackupAsync(lab, shop));
         await lab.RefusedAsync("db2", login);
 

@@ -14,6 +14,7 @@ internal class StateStore
 {
     private const int MostOperations = 500;
     private const int TestBytes = 4096;
+    private const string PauseName = "pause.json";
     private readonly string _operations;
     private readonly string _state;
     private readonly string _lease;
@@ -33,7 +34,7 @@ internal class StateStore
         _lease = Path.Combine(folder, "lease.json");
         _term = Path.Combine(folder, "term.json");
         _drill = Path.Combine(folder, "drill.json");
-        _pause = Path.Combine(folder, "pause.json");
+        _pause = Path.Combine(folder, PauseName);
         _test = Path.Combine(folder, ".write-test");
         _reserved = [_state, _lease, _term, _drill, _pause];
         _reserve = new(folder, _reserved.Length);
@@ -42,6 +43,15 @@ internal class StateStore
             Directory.CreateDirectory(folder, Own);
         }
         Directory.CreateDirectory(_operations, Own);
+    }
+
+    /// <summary>The agent must be restarted afterward.</summary>
+    public static void DeletePause(string folder)
+    {
+        if (Directory.Exists(folder))
+        {
+            File.Delete(Path.Combine(folder, PauseName));
+        }
     }
 
     /// <exception cref="InvalidDataException">The file cannot be read: an agent that forgot its epoch must not begin at 0.</exception>

@@ -1,4 +1,5 @@
 using System.Net;
+using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
@@ -63,6 +64,13 @@ internal static class JoinCommand
                 identity.ToRequest(token.Trim(), server),
                 CancellationToken.None
             );
+
+            // The pause is that of a cluster which this host has left, or of managers that are lost. Nobody could end it.
+            if (identity.Token != $"{earlier?["Server"]?["Token"]}")
+            {
+                StateStore.DeletePause(new AgentOptions().StateFolder);
+            }
+
             var isChanged = await identity.SaveAsync(client.Authority, answer, account);
             isChanged = await installation.StartAsync(identity.Token, isChanged);
             Console.WriteLine(

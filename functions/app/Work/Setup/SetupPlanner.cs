@@ -366,8 +366,9 @@ internal sealed partial class SetupPlanner(
 
         if (plan.Hosts.FindAll(host => !answers[host].IsReplica) is not [var primary] || !answers[primary].IsWritable)
         {
+            var roots = plan.Hosts.FindAll(host => !answers[host].IsReplica).DefaultIfEmpty("none");
             plan.Refusals.Add(
-                "These hosts are not one writable primary and its replicas. Use 'ham4db create' for a new cluster."
+                $"These hosts are not one writable primary and its replicas. Hosts without a source: {string.Join(", ", roots)}. Leave out a former primary, and add it afterward. For a new cluster, use 'ham4db create'."
             );
             return;
         }

@@ -62,7 +62,7 @@ internal static class PauseCommands
         yield return $"From {view.Pause.Until:u}, the pause raises an alert.";
         foreach (var warning in view.Warnings)
         {
-            yield return $"Warning: {warning} That agent gets the pause when it returns.";
+            yield return $"Warning: {warning.TrimEnd('.')}. That agent gets the pause when it returns.";
         }
     }
 
