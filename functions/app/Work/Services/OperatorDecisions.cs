@@ -174,7 +174,9 @@ internal sealed class OperatorDecisions(FleetStore store, Audit audit, Ham4DbOpt
         CancellationToken cancellationToken
     )
     {
-        var turned = new GlobalSwitch(disabled, caller.Actor, time.GetUtcNow());
+        // An earlier time would look like a restored store, and the managers' clocks differ.
+        var present = await store.GlobalSwitch.GetAsync(cancellationToken);
+        var turned = new GlobalSwitch(disabled, caller.Actor, new[] { time.GetUtcNow(), present.At }.Max());
         if (instead is null)
         {
             await store.GlobalSwitch.SaveAsync(turned, cancellationToken);
