@@ -11,6 +11,7 @@ internal static class PauseHealth
         var acceptsWrites = topology.Members.Values.Any(member =>
             HealthVerdict.IsWritablePrimary(topology, member) && CommitCheck.FindBlock(topology, member) is null
         );
+        var writers = topology.Members.Values.Where(AcceptsWrites).Select(member => member.Key).Order().ToList();
         string[] sentences =
         [
             pause.Reason.Length > 0
@@ -20,6 +21,7 @@ internal static class PauseHealth
             "Ham4Db changes nothing, and replaces no primary.",
             pause.HoldsApplications ? "The routers hold applications back." : "",
             acceptsWrites ? "" : "No server accepts commits.",
+            writers.Count > 1 ? $"Several servers are writable: {string.Join(", ", writers)}." : "",
         ];
         var state =
             pause.HoldsApplications || !acceptsWrites ? HealthState.Down
@@ -33,4 +35,7 @@ internal static class PauseHealth
         );
         return new(state, [reason], IsFailoverReady: false);
     }
+
+    private static bool AcceptsWrites(ClusterMember member) =>
+        member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false };
 }

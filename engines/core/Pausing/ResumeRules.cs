@@ -60,8 +60,9 @@ public static class ResumeRules
         }
 
         var seen = member.IsLastCheckValid ? "" : $" when it was last seen at {server.SeenAt:u}";
+        var later = member.IsLastCheckValid ? "" : " It loses whatever it has committed on its own since.";
         return kept.Contains(own)
-            ? $"{member.Key} had nothing that {source.Key} lacks{seen}."
+            ? $"{member.Key} had nothing that {source.Key} lacks{seen}.{later}"
             : $"{member.Key} loses {own.Amount(own.CountBeyond(kept))} that {source.Key} lacked{seen}: {own.Subtract(kept)}.";
     }
 

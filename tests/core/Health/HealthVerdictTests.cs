@@ -167,6 +167,24 @@ public sealed class HealthVerdictTests
     }
 
     [Fact]
+    public void A_pause_does_not_hide_a_second_writable_server()
+    {
+        var fleet = TestFleet.Oracle().Snapshot([4], server => server with { Replication = null, IsReadOnly = false });
+        var pause = new PauseNotice(
+            "dba",
+            "",
+            TestFleet.Now,
+            TestFleet.Now,
+            IsOverdue: false,
+            HoldsApplications: false
+        );
+
+        var reason = Assert.Single(HealthVerdict.Judge(Facts(fleet) with { Pause = pause }).Reasons);
+
+        Assert.EndsWith("are writable: testhost:1, testhost:4.", reason.Description, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_replica_that_is_downtimed_or_delayed_on_purpose_is_no_problem()
     {
         var health = HealthVerdict.Judge(Facts(TestFleet.Oracle().Invalid(3).Downtimed(3).Delay(3600, 4).Lag(3601, 4)));

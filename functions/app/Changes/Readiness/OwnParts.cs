@@ -60,6 +60,12 @@ public sealed class OwnParts(
             yield break;
         }
 
+        // The finding is shown for a few seconds longer, and the last step changes nothing.
+        if (run.State == SetupState.Running && run.Steps[run.Completed].Kind == SetupTaskKind.Verify)
+        {
+            yield break;
+        }
+
         var held = begun.HoldsApplications && cluster.DataLoss is null ? " The routers hold applications back." : "";
         yield return new(
             CheckTopic.Managers,
