@@ -146,6 +146,28 @@ public sealed class RestoreTests(Supplies supplies)
         Assert.Equal("db1", await shop.FindPrimaryAsync());
     }
 
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_manager_that_has_missed_new_passwords_resumes_the_cluster(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab) { WaitsForever = true };
+        await lab.AddAsync(["m1", "m2", "lb1", .. shop.Servers]);
+        await shop.FollowManualAsync();
+        await shop.StartWritingAsync();
+        var backedUpAt = DateTimeOffset.UtcNow - Margin;
+        await lab.RunAsync("db1", lab.IsPostgreSql ? BackUpPostgreSql : BackUpMariaDb);
+        await lab.RunAsync("m2", "systemctl stop ham4db");
+        await shop.RunAsync("m1", "ham4db rotate-passwords shop");
+
+        await shop.RunAsync("m1", "ham4db pause shop --hold-applications");
+        await lab.RunAsync("db1", lab.IsPostgreSql ? RestorePostgreSql : RestoreMariaDb);
+        shop.DiscardSince(backedUpAt);
+        await lab.RunAsync("m2", "systemctl start ham4db");
+        await lab.UntilAsync("m2", "ham4db status | grep paused");
+
+        await shop.SurviveAsync("resume", () => shop.RunAsync("m2", "ham4db resume shop --from db1 --confirm"));
+    }
+
     private static string BackUpStranger(Lab lab, string password)
     {
         const string Tables =

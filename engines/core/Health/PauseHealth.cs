@@ -20,7 +20,7 @@ internal static class PauseHealth
             pause.IsOverdue ? $"It was to be resumed by {pause.Until:u}." : "",
             "Ham4Db changes nothing, and replaces no primary.",
             pause.HoldsApplications ? "The routers hold applications back." : "",
-            acceptsWrites ? "" : "No server accepts commits.",
+            acceptsWrites ? "" : "No server is known to accept commits.",
             writers.Count > 1 ? $"Several servers are writable: {string.Join(", ", writers)}." : "",
         ];
         var state =

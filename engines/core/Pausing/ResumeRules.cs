@@ -48,6 +48,39 @@ public static class ResumeRules
         };
     }
 
+    /// <summary>Why a new primary must not begin beside the servers that are left out, which nothing fences.</summary>
+    /// <param name="topology">Fresh probes of the cluster.</param>
+    /// <param name="leftOut">Those servers.</param>
+    /// <param name="earlierSource">The server that an unfinished resumption has let commit alone; null for none.</param>
+    /// <param name="arePoweredOff">The operator has made sure that they are off.</param>
+    /// <returns>Null if it may.</returns>
+    public static string? WhyNotLeaveOut(
+        ClusterTopology topology,
+        IReadOnlyList<InstanceKey> leftOut,
+        InstanceKey? earlierSource,
+        bool arePoweredOff
+    )
+    {
+        var members = leftOut.Select(topology.Members.GetValueOrDefault).OfType<ClusterMember>().ToList();
+        if (members.Find(member => member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }) is { } writable)
+        {
+            return $"{writable.Key} responds and is writable, so it cannot be left out. Stop its server first.";
+        }
+
+        // Silence may be a network fault. Only a single replica can neither commit nor help another to.
+        var isHarmless =
+            leftOut.Count == 0
+            || (
+                leftOut is [var only]
+                && only != earlierSource
+                && only != topology.Primary?.Key
+                && members is [{ Snapshot.IsReadOnly: true }]
+            );
+        return isHarmless || arePoweredOff
+            ? null
+            : $"Behind a network fault, commits could go on at {string.Join(", ", leftOut)}, and Ham4Db cannot fence a host that is left out. Make sure that each is off, and add --powered-off.";
+    }
+
     /// <summary>What a member loses if it gets a copy of the source.</summary>
     /// <param name="member">The member, as it was last seen.</param>
     /// <param name="source">The source; null if the manager cannot probe it.</param>
@@ -60,10 +93,16 @@ public static class ResumeRules
         }
 
         var seen = member.IsLastCheckValid ? "" : $" when it was last seen at {server.SeenAt:u}";
-        var later = member.IsLastCheckValid ? "" : " It loses whatever it has committed on its own since.";
+        var later = member switch
+        {
+            { IsLastCheckValid: false } => " It also loses whatever it has committed since.",
+            { Snapshot.IsReadOnly: false } =>
+                " It is writable, and also loses whatever it commits until it is stopped.",
+            _ => "",
+        };
         return kept.Contains(own)
             ? $"{member.Key} had nothing that {source.Key} lacks{seen}.{later}"
-            : $"{member.Key} loses {own.Amount(own.CountBeyond(kept))} that {source.Key} lacked{seen}: {own.Subtract(kept)}.";
+            : $"{member.Key} loses {own.Amount(own.CountBeyond(kept))} that {source.Key} lacked{seen}: {own.Subtract(kept)}.{later}";
     }
 
     // A replica that is promoted beside a working primary counts as departed, and nothing would fence it after the pause.

@@ -1,3 +1,4 @@
+using Ham4Db.Core.Model;
 using Ham4Db.Core.Pausing;
 using Ham4Db.Core.Tests.Fixtures;
 
@@ -50,6 +51,39 @@ public sealed class ResumeRulesTests
         Assert.Equal(expected.Length == 0 ? 0 : 1, divergence.Count);
         Assert.Contains(expected, string.Concat(divergence), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData(new[] { 3 }, 0, true)]
+    [InlineData(new[] { 3 }, 3, false)]
+    [InlineData(new[] { 1 }, 0, false)]
+    [InlineData(new[] { 3, 4 }, 0, false)]
+    [InlineData(new[] { 9 }, 0, false)]
+    public void Only_a_single_replica_is_left_out_without_the_word_that_it_is_off(
+        int[] ports,
+        int source,
+        bool isAllowed
+    )
+    {
+        var topology = TestFleet.Oracle().Invalid(1, 3, 4).Topology;
+        var leftOut = Array.ConvertAll(ports, TestFleet.Key);
+        InstanceKey? earlier = source == 0 ? null : TestFleet.Key(source);
+
+        Assert.Equal(isAllowed, ResumeRules.WhyNotLeaveOut(topology, leftOut, earlier, arePoweredOff: false) is null);
+        Assert.Null(ResumeRules.WhyNotLeaveOut(topology, leftOut, earlier, arePoweredOff: true));
+    }
+
+    [Fact]
+    public void A_server_that_is_seen_writable_is_never_left_out() =>
+        Assert.Contains(
+            "responds and is writable",
+            ResumeRules.WhyNotLeaveOut(
+                TestFleet.Oracle().Topology,
+                [TestFleet.Key(1)],
+                earlierSource: null,
+                arePoweredOff: true
+            ),
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("1:1-90", "testhost:2 loses 10 transactions")]

@@ -43,13 +43,14 @@ internal sealed class ClusterPauses(
     {
         var topology = await topologies.ReadAsync(clusterId, CancellationToken.None);
         var servers = await ReadAsync(topology);
-        var present = options.Pauses.Find(servers) is { Source: null } active ? active : null;
+        var active = options.Pauses.Find(servers);
+        var present = active is { Source: null } ? active : null;
         var pause = (present ?? await PrepareAsync(clusterId, request, caller)) with
         {
             Serial = NextSerial(servers),
             Reason = request.Reason.Length > 0 ? request.Reason : present?.Reason ?? "",
             Until = time.GetUtcNow() + request.Duration,
-            HoldsApplications = request.HoldsApplications || present is { HoldsApplications: true },
+            HoldsApplications = request.HoldsApplications || active is { HoldsApplications: true },
         };
 
         // The primary's agent gives up its write lease, so every failover must first be sure to meet the pause.

@@ -12,6 +12,7 @@ namespace Ham4Db.Functions.Work;
 /// the cluster. Every step can be repeated, and the pause ends only once the rest is stored as a change of the setup.
 /// </summary>
 internal sealed class ResumeFromSource(
+    ResumePlanner planner,
     ClusterPauses pauses,
     PausedStore pausedStore,
     Enrollment enrollment,
@@ -82,6 +83,11 @@ internal sealed class ResumeFromSource(
                 return earlier;
             }
 
+            if (await ReplanAsync(plan) is { } current)
+            {
+                return await TakeStepsAsync(current, caller);
+            }
+
             await BeginTermAsync(plan, servers, caller);
         }
 
@@ -104,8 +110,40 @@ internal sealed class ResumeFromSource(
         var isTwin =
             run is { State: SetupState.Running, Resumption: { } begun }
             && run.Uid != plan.Setup.Existing!.Run.Uid
-            && begun.Source == plan.Source.Name;
+            && begun.Source == plan.Source.Name
+            && begun.PausedAt == plan.Setup.Resumption!.PausedAt;
         return isTwin ? run : null;
+    }
+
+    // A manager that was down before the pause has planned from an outdated copy, and has restored outdated accounts.
+    private async Task<ResumePlan?> ReplanAsync(ResumePlan plan)
+    {
+        var planned = plan.Setup.Existing!;
+        var stored = (await enrollment.ReadAsync(CancellationToken.None)).FindCluster(planned.Name);
+        if (stored is null || (stored.Run.Uid, stored.Accounts) == (planned.Run.Uid, planned.Accounts))
+        {
+            return null;
+        }
+
+        var current = await planner.PlanAsync(
+            planned.Name,
+            plan.Source.Name,
+            plan.Dropped.ConvertAll(host => host.Name),
+            arePoweredOff: true,
+            CancellationToken.None
+        );
+
+        // The operator has confirmed the loss only for the hosts that were named.
+        if (!current.Others.TrueForAll(host => plan.Setup.Hosts.Contains(host.Name)))
+        {
+            throw OperationException.Refused(
+                "The cluster has a host that this manager did not know. Repeat the command."
+            );
+        }
+
+        return current.Setup.Refusals.Count == 0
+            ? current
+            : throw OperationException.Refused(string.Join('\n', current.Setup.Refusals));
     }
 
     private async Task MakePrimaryAsync(ResumePlan plan, List<InstanceKey> servers, ClusterPause pause)

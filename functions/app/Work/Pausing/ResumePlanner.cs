@@ -54,6 +54,7 @@ internal sealed class ResumePlanner(
         string name,
         string source,
         IReadOnlyList<string> without,
+        bool arePoweredOff,
         CancellationToken cancellationToken
     )
     {
@@ -93,6 +94,12 @@ internal sealed class ResumePlanner(
         plan.Setup.Installed.RemoveAll(without.Contains);
         if (pause is not null)
         {
+            var leftOut = plan.Dropped.ConvertAll(host => host.Key);
+            if (ResumeRules.WhyNotLeaveOut(topology, leftOut, pause.Source, arePoweredOff) is { } reason)
+            {
+                plan.Setup.Refusals.Add(reason);
+            }
+
             await CheckHostsAsync(plan, cancellationToken);
             await CompareAsync(plan, topology, cancellationToken);
         }
@@ -163,7 +170,7 @@ internal sealed class ResumePlanner(
         if (plan.Dropped.Count > 0)
         {
             setup.Notes.Add(
-                $"A host that was left out still knows Ham4Db's passwords. Run 'ham4db rotate-passwords {setup.Name}'."
+                $"A host that was left out is not fenced, so keep its server stopped. It still knows Ham4Db's passwords, so run 'ham4db rotate-passwords {setup.Name}'."
             );
         }
     }

@@ -79,6 +79,10 @@ internal static class PauseCommands
             Description = "With --from: remove this host, which is permanently gone. Can be repeated.",
             HelpName = "host",
         };
+        var poweredOff = new Option<bool>("--powered-off")
+        {
+            Description = "With --without: you have made sure that those hosts are off, and not merely unreachable.",
+        };
         var confirm = new Option<bool>("--confirm")
         {
             Description = "With --from: accept what the other hosts lose. Without it, the command only shows that.",
@@ -92,7 +96,7 @@ internal static class PauseCommands
             "resume",
             "End a pause. Without --from, nothing may have diverged.",
             environment,
-            [cluster, from, without, confirm, force, dryRun],
+            [cluster, from, without, poweredOff, confirm, force, dryRun],
             (run, cancellationToken) =>
             {
                 var parsed = run.Parsed;
@@ -112,7 +116,7 @@ internal static class PauseCommands
                         cancellationToken
                     ),
                     (_, true) => throw new CliException(ExitCodes.Usage, "--force cannot be combined with --from."),
-                    (var source, _) => new ResumeFrom(run, name, source, dropped).RunAsync(
+                    (var source, _) => new ResumeFrom(run, name, source, dropped, parsed.GetValue(poweredOff)).RunAsync(
                         parsed.GetValue(confirm),
                         parsed.GetValue(dryRun),
                         cancellationToken

@@ -5,7 +5,13 @@ using Ham4Db.Functions.Api;
 namespace Ham4Db.Cli.Commands.Setup;
 
 /// <summary><c>resume --from</c>: shows what the other hosts lose, and then copies one host's data to them.</summary>
-internal sealed class ResumeFrom(CommandRun run, string cluster, string source, IReadOnlyList<string> without)
+internal sealed class ResumeFrom(
+    CommandRun run,
+    string cluster,
+    string source,
+    IReadOnlyList<string> without,
+    bool arePoweredOff
+)
 {
     /// <exception cref="CliException">It was refused, or has failed.</exception>
     public async Task RunAsync(bool isConfirmed, bool isDryRun, CancellationToken cancellationToken)
@@ -18,6 +24,7 @@ internal sealed class ResumeFrom(CommandRun run, string cluster, string source, 
                 from = source,
                 without,
                 confirm = isConfirmed,
+                poweredOff = arePoweredOff,
             }
         );
         var planned = await run.PostAsync($"{path}?dryRun=true", body, "Comparing the servers", cancellationToken);

@@ -2940,6 +2940,8 @@ export interface components {
             without?: null | string[];
             /** @description The data of the other hosts may be replaced. */
             confirm?: null | boolean;
+            /** @description The hosts that are left out are known to be off. */
+            poweredOff?: null | boolean;
         };
         /** @description What it would mean to end a pause with the data of one host. */
         ResumePlanView: {

@@ -32,7 +32,13 @@ internal sealed record ResumeView(bool WasPaused, IReadOnlyList<string> Divergen
 /// <param name="From">That host.</param>
 /// <param name="Without">Hosts that are gone for good, and are removed.</param>
 /// <param name="Confirm">The data of the other hosts may be replaced.</param>
-internal sealed record ResumeFromBody(string? From = null, IReadOnlyList<string>? Without = null, bool? Confirm = null);
+/// <param name="PoweredOff">The hosts that are left out are known to be off.</param>
+internal sealed record ResumeFromBody(
+    string? From = null,
+    IReadOnlyList<string>? Without = null,
+    bool? Confirm = null,
+    bool? PoweredOff = null
+);
 
 /// <summary>What it would mean to end a pause with the data of one host.</summary>
 /// <param name="Losses">What each other host loses.</param>

@@ -139,6 +139,7 @@ internal sealed class PauseEndpoints(
             name,
             source,
             [.. (body.Without ?? []).Select(settings.NameOf)],
+            body.PoweredOff == true,
             cancellationToken
         );
         var view = Show(plan);
