@@ -105,6 +105,24 @@ public static class ResumeRules
             : $"{member.Key} loses {own.Amount(own.CountBeyond(kept))} that {source.Key} lacked{seen}: {own.Subtract(kept)}.{later}";
     }
 
+    /// <summary>What the cluster loses with a member that is left out.</summary>
+    /// <param name="key">The member's address.</param>
+    /// <param name="member">The member, as it was last seen; null if it never was.</param>
+    /// <param name="source">The source; null if the manager cannot probe it.</param>
+    public static string DescribeLeftOut(InstanceKey key, ClusterMember? member, InstanceSnapshot? source)
+    {
+        var removal = $"{key.Host} is removed, and keeps its data.";
+        if (member is null || source is null || !TryCompare(member.Snapshot, source, out var own, out var kept))
+        {
+            return $"{removal} It cannot be compared with the new primary, and the cluster loses whatever that server lacks.";
+        }
+
+        var seen = $"when it was last seen at {member.Snapshot.SeenAt:u}";
+        return kept.Contains(own)
+            ? $"{removal} It had nothing that {source.Key} lacks {seen}. The cluster loses whatever it has committed since."
+            : $"{removal} The cluster loses at least {own.Amount(own.CountBeyond(kept))} that it had {seen}, and that {source.Key} lacks: {own.Subtract(kept)}.";
+    }
+
     // A replica that is promoted beside a working primary counts as departed, and nothing would fence it after the pause.
     private static bool ActsAsPrimary(ClusterTopology topology, ClusterMember member) =>
         member switch

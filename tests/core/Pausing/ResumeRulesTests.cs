@@ -72,6 +72,18 @@ public sealed class ResumeRulesTests
         Assert.Null(ResumeRules.WhyNotLeaveOut(topology, leftOut, earlier, arePoweredOff: true));
     }
 
+    [Theory]
+    [InlineData("1:1-90", "The cluster loses at least 10 transactions")]
+    [InlineData("1:1-100", "It had nothing that testhost:2 lacks")]
+    public void The_cluster_loses_what_only_a_member_that_is_left_out_has(string source, string expected)
+    {
+        var fleet = TestFleet.Oracle().Has("1:1-100", 1).Has(source, 2).Invalid(1);
+
+        var loss = ResumeRules.DescribeLeftOut(TestFleet.Key(1), fleet[1], fleet[2].Snapshot);
+
+        Assert.Contains(expected, loss, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_server_that_is_seen_writable_is_never_left_out() =>
         Assert.Contains(

@@ -242,7 +242,9 @@ internal sealed class ResumePlanner(
             )
         );
         plan.Losses.AddRange(
-            plan.Dropped.Select(host => $"{host.Name} is removed from the cluster, and keeps its data.")
+            plan.Dropped.Select(host =>
+                ResumeRules.DescribeLeftOut(host.Key, topology.Members.GetValueOrDefault(host.Key), source)
+            )
         );
         plan.Setup.Notes.AddRange(
             topology
