@@ -33,6 +33,24 @@ public sealed class AttachTests(Supplies supplies)
         await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
     }
 
+    [LongFact]
+    public async Task A_diverged_host_is_refused_at_once_and_can_get_a_copy()
+    {
+        await using var lab = new Lab(supplies, "mariadb");
+        using var shop = new Shop(lab);
+        await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
+        await shop.FollowManualAsync(skips: "ham4db storage share shop");
+        await shop.RunAsync("m1", "ham4db hosts remove db3; ham4db token");
+        await lab.QueryAsync("db3", "CREATE TABLE own (id INT PRIMARY KEY)");
+        await shop.RunAsync("db3", "ham4db-agent join m1:3000 --token TOKEN");
+
+        var refusal = await lab.RefusedAsync("m1", "timeout 60 ham4db replica add db3 --cluster shop --attach");
+
+        Assert.Contains("run the command again", refusal, StringComparison.Ordinal);
+        Assert.Contains("needs a new copy", refusal, StringComparison.Ordinal);
+        await shop.RunAsync("m1", "ham4db replica add db3 --cluster shop --confirm");
+    }
+
     // A copy would be another directory.
     private static async Task AttachAsync(Lab lab, Shop shop, string host, string name)
     {

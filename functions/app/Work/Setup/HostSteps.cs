@@ -18,9 +18,12 @@ internal sealed class HostSteps(
     HostJoining joining,
     RebuildPlanning planning,
     Instances instances,
+    EngineRegistry engines,
     FleetStore store
 )
 {
+    private const string CopyInstead = "If it cannot follow the primary, use --confirm instead of --attach.";
+
     public async Task InstallAsync(SetupAttempt attempt)
     {
         var cluster = attempt.Cluster;
@@ -86,11 +89,11 @@ internal sealed class HostSteps(
                 return running.Progress.Length > 0 ? $"{running.Phase}: {running.Progress}" : $"{running.Phase}.";
         }
 
-        var request = attaches ? new(key, RebuildMode.Attach) : await RequestCopyAsync(attempt);
+        var request = attaches ? await RequestAttachmentAsync(attempt) : await RequestCopyAsync(attempt);
         var (plan, record) = await planning.PlanAsync(topology.ClusterId, request, attempt.Cancellation);
         if (plan.Refusals.Count > 0)
         {
-            string[] advice = attaches ? ["If it cannot follow the primary, use --confirm instead of --attach."] : [];
+            string[] advice = attaches ? [CopyInstead] : [];
             throw SetupAttempt.NotYet(string.Join(' ', plan.Refusals.Concat(advice)));
         }
 
@@ -137,6 +140,21 @@ internal sealed class HostSteps(
         {
             await instances.ForgetAsync(host.Key, attempt.Caller, attempt.Cancellation);
         }
+    }
+
+    // Waiting would not make diverged data fit, and would keep the operator from starting a copy.
+    private async Task<RebuildRequest> RequestAttachmentAsync(SetupAttempt attempt)
+    {
+        var key = attempt.Host.Key;
+        var server = (await engines.For(key).ProbeAsync(key, ProbeTimeouts.Patient, attempt.Cancellation)).Snapshot;
+        var primary = RebuildRules.WorkingPrimary(await clusters.ProbeAsync(attempt));
+        var reason =
+            server is null || primary is null
+                ? null
+                : RebuildRules.WhyNotAttach(server, primary.Snapshot).FirstOrDefault();
+        return reason is null
+            ? new(key, RebuildMode.Attach)
+            : throw OperationException.Refused($"{reason} {CopyInstead}");
     }
 
     // The rebuild is confirmed for a server without data, and any time may have passed since that was checked.
