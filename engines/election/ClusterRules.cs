@@ -6,7 +6,14 @@ namespace Ham4Db.Election;
 /// <param name="Port">The server's port.</param>
 /// <param name="Zone">The group of members that can fail together.</param>
 /// <param name="Votes">False at a standby site, whose members neither vote, acknowledge nor lead.</param>
-public sealed record Member(string Name, string Host, int Port, string Zone = "", bool Votes = true);
+public sealed record Member(string Name, string Host, int Port, string Zone = "", bool Votes = true)
+{
+    /// <summary>False if an operator has ruled out that commits wait for it.</summary>
+    public bool Acknowledges { get; init; } = true;
+
+    /// <summary>Its address as a <see cref="Agents.Route.Source"/>.</summary>
+    public string Address() => $"{Host}:{Port}";
+}
 
 /// <summary>Who votes, and whose acknowledgments a commit waits for.</summary>
 /// <param name="Revision">Rises with each change, so that a manager with older rules cannot bring them back.</param>
@@ -23,6 +30,10 @@ public sealed record ClusterRules(
     /// <summary>The names of the members that vote.</summary>
     public IEnumerable<string> Voters() => Members.Where(member => member.Votes).Select(member => member.Name);
 
+    /// <summary>Whether other rules differ at most in their revision.</summary>
+    public bool AreSameAs(ClusterRules other) =>
+        (Acknowledgments, AcrossZones) == (other.Acknowledgments, other.AcrossZones) && Members.SequenceEqual(other.Members);
+
     /// <summary>The member with this name, or null.</summary>
     public Member? Find(string name) => Members.FirstOrDefault(member => member.Name == name);
 
@@ -30,7 +41,7 @@ public sealed record ClusterRules(
     public IEnumerable<string> AcknowledgersOf(string primary) =>
         Find(primary) is { Votes: true } leader
             ? Members
-                .Where(member => member.Votes && member != leader && !(AcrossZones && member.Zone == leader.Zone))
+                .Where(member => member is { Votes: true, Acknowledges: true } && member != leader && !(AcrossZones && member.Zone == leader.Zone))
                 .Select(member => member.Name)
             : [];
 

@@ -1,7 +1,7 @@
 namespace Ham4Db.Election;
 
 /// <summary>
-/// The five requests to an agent. Each may arrive late, twice or never. Each returns null if the agent has refused it or
+/// The requests to an agent. Each may arrive late, twice or never. Each returns null if the agent has refused it or
 /// has not responded, and the caller must then assume that it may have happened.
 /// </summary>
 public interface IVoter
@@ -26,4 +26,13 @@ public interface IVoter
 
     /// <summary>Stops the primary's writes for a switchover. They return after the budget, unless a promise ends the term.</summary>
     Task<Report?> PauseAsync(long term, TimeSpan budget, Ticket ticket);
+
+    /// <summary>
+    /// Makes the agent vote under the record's charter. Its server keeps the role that a first record gives it, and is
+    /// sealed otherwise.
+    /// </summary>
+    Task<Report?> EnrollAsync(TermRecord record, Ticket ticket);
+
+    /// <summary>Ends a charter. The server keeps its role, and the agent leaves it to managers and operators.</summary>
+    Task<Report?> WithdrawAsync(long charter);
 }

@@ -33,6 +33,12 @@ public sealed record Report
     /// <summary>The agent's identity.</summary>
     public required string Id { get; init; }
 
+    /// <summary>The number of the latest charter under which it has voted.</summary>
+    public long Charter { get; init; }
+
+    /// <summary>Whether it still votes under that charter. Otherwise, it leaves its server alone.</summary>
+    public bool IsEnrolled { get; init; }
+
     /// <summary>The highest term that it has promised or was assigned.</summary>
     public long Promised { get; init; }
 
@@ -51,6 +57,12 @@ public sealed record Report
     /// <summary>The end of its log, applied or not. Null while the server is down or cannot tell.</summary>
     public Position? Log { get; init; }
 
+    /// <summary>Whether it has yet to apply a part of <see cref="Log"/>.</summary>
+    public bool HasBacklog { get; init; }
+
+    /// <summary>Whether it cannot follow the promised term's primary with the data that it has.</summary>
+    public bool NeedsRebuild { get; init; }
+
     /// <summary>What it does in <see cref="Acted"/>.</summary>
     public Activity Activity { get; init; }
 
@@ -62,6 +74,9 @@ public sealed record Report
 
     /// <summary>The time since it last got a new term or applied anything.</summary>
     public TimeSpan StalledFor { get; init; }
+
+    /// <summary>Why its latest step has failed, for people; null if it has not.</summary>
+    public string? Problem { get; init; }
 
     /// <summary>The ticket for a promise or a pause.</summary>
     public Ticket Ticket { get; init; }

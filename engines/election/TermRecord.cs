@@ -1,5 +1,10 @@
 namespace Ham4Db.Election;
 
+/// <summary>One period in which a cluster holds elections. A pause ends it, because the data may be replaced meanwhile.</summary>
+/// <param name="Number">It is higher than every earlier term and charter, and lower than every term that it elects.</param>
+/// <param name="Id">A random value that tells its markers from those in a dump of another cluster.</param>
+public readonly record struct Charter(long Number, Guid Id);
+
 /// <summary>The voters of a term.</summary>
 /// <param name="Ids">The identities of their agents.</param>
 public sealed record Electorate(IReadOnlyList<string> Ids)
@@ -35,6 +40,18 @@ public sealed record TermRecord
 
     /// <summary>The voters of each term that the election checked. A majority of each must store this record first.</summary>
     public IReadOnlyList<Electorate> Checked { get; init; } = [];
+
+    /// <summary>The period that the term belongs to.</summary>
+    public Charter Charter { get; init; }
+
+    /// <summary>Whether an operator has begun the term without a majority, which voids all earlier ones.</summary>
+    public bool IsForced { get; init; }
+
+    /// <summary>Whether <see cref="Base"/> may lack an acknowledged commit.</summary>
+    public bool MayLoseCommits { get; init; }
+
+    /// <summary>Whether the record only describes the cluster as it was when its elections began.</summary>
+    public bool IsFirst() => Term < Charter.Number;
 
     /// <summary>Whether the term only changes the rules or the identities under a primary that keeps its clients.</summary>
     public bool IsRenewal() => Base is null;

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
@@ -17,6 +18,8 @@ internal sealed class ActionRunner(
     IdentityCheck identity,
     RestartGate restarts,
     PauseFile pause,
+ VoterFile voter,
+ VoterHost votes,
     ILogger logger,
     IHostApplicationLifetime lifetime,
     TimeProvider time
@@ -84,6 +87,9 @@ internal sealed class ActionRunner(
         }
     }
 
+    private static bool ChangesRole(Action action) =>
+        action is Action.Fence or Action.Demote or Action.Hold or Action.Resume or Action.Failover or Action.Switchover or Action.SetRole;
+
     private static RpcException Rpc(Refusal refusal) => new(new Status(refusal.Status, refusal.Message));
 
     private RpcException Refuse(ActRequest request, string caller, Refusal refusal)
@@ -107,6 +113,11 @@ internal sealed class ActionRunner(
         if (pause.IsActive)
         {
             return new(StatusCode.FailedPrecondition, PauseFile.Reason);
+        }
+
+        if (voter.IsEnrolled && ChangesRole(request.Action))
+        {
+            return new(StatusCode.FailedPrecondition, "The agents of this cluster elect its primary, and only they change a server's role.");
         }
 
         if (request.LeaseId.Length > 0 && !leases.Lasts(request.LeaseId))
@@ -159,7 +170,9 @@ internal sealed class ActionRunner(
         try
         {
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping);
-            var work = Task.Run(() => DoAsync(request, stop.Token), stop.Token);
+            var work = Task.Run(
+                () => request.Action is Action.Install or Action.Build ? votes.ReplaceDataAsync(() => DoAsync(request, stop.Token)) : DoAsync(request, stop.Token),
+                stop.Token);
             await Task.WhenAny(work, canceled);
             if (canceled.IsCompleted)
             {

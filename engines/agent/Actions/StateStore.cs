@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Google.Protobuf;
 using Ham4Db.Agent.Drills;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.PostgreSql;
 
@@ -12,6 +13,8 @@ namespace Ham4Db.Agent.Actions;
 /// <summary>Files that are either as they were or as they shall be, whenever the agent or the host ends.</summary>
 internal class StateStore
 {
+    public const string VoterName = "voter.json";
+
     private const int MostOperations = 500;
     private const int TestBytes = 4096;
     private const string PauseName = "pause.json";
@@ -21,6 +24,7 @@ internal class StateStore
     private readonly string _term;
     private readonly string _drill;
     private readonly string _pause;
+    private readonly string _voter;
     private readonly string _test;
     private readonly string[] _reserved;
     private readonly DiskReserve _reserve;
@@ -35,8 +39,9 @@ internal class StateStore
         _term = Path.Combine(folder, "term.json");
         _drill = Path.Combine(folder, "drill.json");
         _pause = Path.Combine(folder, PauseName);
-        _test = Path.Combine(folder, ".write-test");
-        _reserved = [_state, _lease, _term, _drill, _pause];
+        _voter = Path.Combine(folder, VoterName);
+_test = Path.Combine(folder, ".write-test");
+        _reserved = [_state, _lease, _term, _drill, _pause, _voter];
         _reserve = new(folder, _reserved.Length);
         if (!Directory.Exists(folder))
         {
@@ -64,6 +69,14 @@ internal class StateStore
     public StoredDrill LoadDrill() => Load(_drill, new("", "", 0, IsUndone: true), StoredJson.Default.StoredDrill);
 
     public StoredPause LoadPause() => Load(_pause, new(0, IsActive: false, ""), StoredJson.Default.StoredPause);
+
+    /// <exception cref="InvalidDataException">The file cannot be read, and its promises must not be forgotten.</exception>
+    public StoredVoter? LoadVoter() =>
+        !File.Exists(_voter) ? null
+        : Load(_voter, null!, StoredJson.Default.StoredVoter) is { Format: <= StoredVoter.CurrentFormat } voter ? voter
+        : throw new InvalidDataException($"{_voter} was written by a later release. Upgrade the agent.");
+
+    public void SaveVoter(StoredVoter voter) => Write(_voter, voter, StoredJson.Default.StoredVoter);
 
     public void SavePause(StoredPause pause) => Write(_pause, pause, StoredJson.Default.StoredPause);
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Ham4Db.Agent.Drills;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Fencing;
 
 namespace Ham4Db.Agent.Actions;
@@ -11,4 +12,5 @@ namespace Ham4Db.Agent.Actions;
 [JsonSerializable(typeof(StoredPause))]
 [JsonSerializable(typeof(StoredState))]
 [JsonSerializable(typeof(StoredTerm))]
+[JsonSerializable(typeof(StoredVoter))]
 internal sealed partial class StoredJson : JsonSerializerContext;

@@ -1,5 +1,6 @@
 using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
@@ -19,6 +20,7 @@ internal sealed class LeaseGuard(
     Watchdogs watchdogs,
     OperationDesk desk,
     PauseFile pause,
+ VoterFile voter,
     StateStore store,
     ServerProcess process,
     TimeProvider time,
@@ -48,7 +50,7 @@ internal sealed class LeaseGuard(
     private bool IsFenced => database is { CanFence: true, CanDemote: false } && desk.State.FenceReason is not null;
 
     // No manager replaces a paused primary. One that was suspended before the pause may have a successor already.
-    private bool IsExempt => pause.IsActive && !(lease.State.IsSuspended && Server.State == "T");
+    private bool IsExempt => (pause.IsActive && !(lease.State.IsSuspended && Server.State == "T")) || voter.IsClosed(process.Identify);
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
@@ -95,7 +97,7 @@ internal sealed class LeaseGuard(
 
     private void GuardSiteReturn()
     {
-        if (IsExempt)
+        if (IsExempt || voter.IsEnrolled)
         {
             return;
         }
@@ -277,7 +279,8 @@ internal sealed class LeaseGuard(
 
     private async Task SettleSuspendedAsync(CancellationToken cancellationToken)
     {
-        var isIdle = desk.RunningId.Length == 0;
+        // Under elections, every server restarts inert, and the next term's record ends a suspended one.
+        var isIdle = desk.RunningId.Length == 0 && !voter.IsEnrolled;
         if (MayResume)
         {
             await ResumeAsync(cancellationToken);

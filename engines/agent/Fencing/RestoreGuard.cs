@@ -1,5 +1,6 @@
 using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
@@ -19,6 +20,7 @@ internal sealed class RestoreGuard(
     WriteLease lease,
     TermFile term,
     PauseFile pause,
+ VoterFile voter,
     OperationDesk desk,
     ActionRunner runner,
     TimeProvider time,
@@ -55,8 +57,8 @@ internal sealed class RestoreGuard(
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
-        // During a pause, a restore is the operator's intention.
-        if (pause.IsActive)
+        // During a pause, a restore is the operator's intention. Under elections, a restored server starts inert.
+        if (pause.IsActive || voter.IsEnrolled)
         {
             _written = null;
             return;

@@ -1,4 +1,5 @@
 using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
 
@@ -15,7 +16,7 @@ internal static class SiteReturn
     public static void GuardAtBoot(IServiceProvider services)
     {
         var store = services.GetRequiredService<StateStore>();
-        if (services.GetRequiredService<PauseFile>().IsActive)
+        if (services.GetRequiredService<PauseFile>().IsActive || services.GetRequiredService<VoterFile>().IsEnrolled)
         {
             return;
         }

@@ -23,8 +23,8 @@ namespace Ham4Db.Agent.Hosting;
 /// <summary>Puts the agent together.</summary>
 internal static class AgentHost
 {
-    /// <summary>No request is longer; the longest is a list of standbys.</summary>
-    public const int LongestMessage = 64 * 1024;
+    /// <summary>No request is longer; the longest has the records of several terms.</summary>
+    public const int LongestMessage = 256 * 1024;
 
     public static WebApplication Build(AgentOptions options)
     {

@@ -2,6 +2,7 @@ using Ham4Db.Agent.Access;
 using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Drills;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Rebuilding;
@@ -23,7 +24,7 @@ internal static class AgentLogic
             .AddSingleton<OperationDesk>()
             .AddSingleton<LeaseTable>()
             .AddSingleton<TermFile>()
-            .AddSingleton<PauseFile>()
+            .AddSingleton<PauseFile>().AddSingleton<VoterFile>().AddSingleton<VoterHost>().AddHostedService(provider => provider.GetRequiredService<VoterHost>())
             .AddSingleton<RestartGate>()
             .AddSingleton<DrillFaults>()
             .AddHostedService(provider => provider.GetRequiredService<DrillFaults>())

@@ -3,6 +3,7 @@ using Ham4Db.Agent.Access;
 using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Drills;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Joining;
@@ -22,6 +23,7 @@ internal sealed class InstanceAgentService(
     LeaseTable leases,
     TermFile term,
     PauseFile pause,
+ VoterHost votes,
     DrillFaults drills,
     WriteStopTimer writeStop,
     IDatabase database,
@@ -59,6 +61,12 @@ internal sealed class InstanceAgentService(
         return Task.FromResult(answer);
     }
 
+    public override Task<BallotAnswer> Vote(Ballot request, ServerCallContext context)
+    {
+        EnsureRightServer();
+        return votes.VoteAsync(request);
+    }
+
     public override Task<OwnLog> ReadOwnLog(OwnLogRequest request, ServerCallContext context)
     {
         string[] secrets = [options.Access.Token, options.Server.Token, options.Database.MySql.Password];
@@ -72,6 +80,8 @@ internal sealed class InstanceAgentService(
         {
             await heartbeat.TellNowAsync();
         }
+
+        await votes.LeaveIfPausedAsync();
 
         return pause.Read() ?? new();
     }

@@ -176,4 +176,13 @@ internal static partial class Log
         "The primary (process {Pid}) started from a backup, and was stopped to protect its standbys. It stays fenced until it rejoins as a standby, or until you run 'ham4db set-writeable'."
     )]
     public static partial void RestoreStopped(ILogger logger, int pid);
+
+    [LoggerMessage(110, LogLevel.Information, "The agent {Change} to take part in its cluster's elections.")]
+    public static partial void Enrollment(ILogger logger, string change);
+
+    [LoggerMessage(111, LogLevel.Information, "Term {Promised} is promised. The server's duty is {Duty}, in term {Acted}.")]
+    public static partial void Duty(ILogger logger, long promised, Election.Agents.Duty duty, long acted);
+
+    [LoggerMessage(112, LogLevel.Warning, "A step of the election has failed, and is repeated: {Message}")]
+    public static partial void ElectionStepFailed(ILogger logger, string message);
 }

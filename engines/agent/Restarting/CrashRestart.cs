@@ -1,5 +1,6 @@
 using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Instances;
@@ -18,6 +19,7 @@ internal sealed class CrashRestart(
     OperationDesk desk,
     WriteLease lease,
     PauseFile pauseFile,
+ VoterFile voter,
     TimeProvider time,
     ILogger logger
 ) : BackgroundService
@@ -103,7 +105,7 @@ internal sealed class CrashRestart(
         // The engine's conditions come last, because asking systemd takes time.
         var obstacle = await units.FindObjectionAsync(server.Unit, cancellationToken)
             ?? WhyNotStart()
-            ?? method.WhyNotStart(server);
+            ?? (voter.IsEnrolled ? null : method.WhyNotStart(server));
         if (obstacle is null)
         {
             await RestartAsync(server, cancellationToken);

@@ -1,5 +1,6 @@
 using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.PostgreSql;
@@ -7,7 +8,7 @@ using Ham4Db.Agent.PostgreSql;
 namespace Ham4Db.Agent.Restarting;
 
 /// <summary>Restarts a standby as it is, and a primary read-only. Only a manager gives a primary its writes back.</summary>
-internal sealed class PostgreSqlRestart(AgentOptions options, DatabasePrograms programs, WriteLease lease)
+internal sealed class PostgreSqlRestart(AgentOptions options, DatabasePrograms programs, WriteLease lease, VoterFile voter)
     : IRestartMethod
 {
     private const string ReadOnly = "default_transaction_read_only";
@@ -51,7 +52,7 @@ internal sealed class PostgreSqlRestart(AgentOptions options, DatabasePrograms p
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (!IsStandby)
+        if (!IsStandby && !voter.IsEnrolled)
         {
             _server.Settings.Set(new() { [ReadOnly] = "on" });
         }

@@ -40,6 +40,9 @@ public sealed record HealthFacts(ClusterTopology Topology, IReadOnlyList<Finding
     /// <summary>Why the failover of a failed primary was last refused; null if it was not.</summary>
     public string? Refusal { get; init; }
 
+    /// <summary>What keeps the agents from electing or opening a primary; null for nothing.</summary>
+    public string? ElectionWait { get; init; }
+
     /// <summary>The plan of a change of the primary that ended in doubt; null for none.</summary>
     public RecoveryPlan? InDoubt { get; init; }
 

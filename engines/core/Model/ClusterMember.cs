@@ -101,6 +101,10 @@ public sealed record ClusterMember : StoredRecord
     [JsonIgnore]
     public bool HoldsProtectedTerm { get; init; }
 
+    /// <summary>The agents of its cluster elect the primary, and decide every server's role and commit settings.</summary>
+    [JsonIgnore]
+    public bool IsUnderElections { get; init; }
+
     /// <summary>The placement of its cluster; see <see cref="MemberPlacement"/>.</summary>
     [JsonIgnore]
     public Placement? Placement { get; init; }

@@ -109,6 +109,11 @@ public static class DesiredStateLearner
             return desired with { ConfirmedAtRestart = null };
         }
 
+        if (primary.IsUnderElections && observed != desired.Acknowledgers)
+        {
+            return desired;
+        }
+
         var isRaised = observed > desired.Acknowledgers && !desired.IsChosen;
         var isAdopted = !desired.IsRequested && (isRaised || desired.IsConfirmedOn(primary));
         if (observed != desired.Acknowledgers && !isAdopted)

@@ -14,6 +14,11 @@ public static class Differences
             return [];
         }
 
+        if (primary.IsUnderElections)
+        {
+            return primary.IsLastCheckValid ? [.. Find(topology, primary, policy).Where(IsLeftToManagers)] : [];
+        }
+
         // These need no primary that responds: until they run, no replica can confirm that it has failed.
         var interrupted = topology
             .Desired.Members.Where(entry => entry.WasInterrupted)
@@ -23,6 +28,10 @@ public static class Differences
             ? [.. interrupted, .. Find(topology, primary, policy)]
             : [.. interrupted, .. FindMissingWitnesses(topology, primary)];
     }
+
+    // The agents set up the links and the commit settings, and the managers choose the routes.
+    private static bool IsLeftToManagers(Difference difference) =>
+        difference.Kind is DifferenceKind.Writable or DifferenceKind.StaleConnection or DifferenceKind.WrongSource or DifferenceKind.LostLeader or DifferenceKind.PausedEvents;
 
     // Only its replicas can replace a primary, so one that failed before they followed it still gets them.
     private static IEnumerable<Difference> FindMissingWitnesses(ClusterTopology topology, ClusterMember primary) =>

@@ -28,6 +28,16 @@ public enum ServerRole
     Forked,
 }
 
+/// <summary>How an operator wants a replica to replicate. The agent keeps that across terms.</summary>
+/// <param name="Source">The host and port of its source; null for whichever server is the primary.</param>
+/// <param name="Receives">False if the operator has stopped its receiver.</param>
+/// <param name="Applies">False if the operator has stopped its applier.</param>
+public sealed record Route(string? Source = null, bool Receives = true, bool Applies = true)
+{
+    /// <summary>It follows the primary.</summary>
+    public static Route Direct { get; } = new();
+}
+
 /// <summary>A server's state at one moment.</summary>
 /// <param name="Role">What it is doing.</param>
 /// <param name="Log">The end of everything that it has written or received; null while that is unknown.</param>
@@ -39,6 +49,15 @@ public sealed record ServerLook(ServerRole Role, Position? Log = null)
     /// <summary>Changes whenever a follower may have lost what it had received. Null if that is always flushed to disk.</summary>
     public string? Retention { get; init; }
 
+    /// <summary>A name that no other process of the server has.</summary>
+    public string? Process { get; init; }
+
+    /// <summary>How it is set up to replicate; null if its source has refused it.</summary>
+    public Route? Route { get; init; }
+
+    /// <summary>Whether someone else has set up its link, which then belongs to no term.</summary>
+    public bool HasForeignLink { get; init; }
+
     /// <inheritdoc cref="Report.NeedsRenewal"/>
     public bool NeedsRenewal { get; init; }
 }
@@ -46,7 +65,8 @@ public sealed record ServerLook(ServerRole Role, Position? Log = null)
 /// <summary>A primary's response to one of its followers.</summary>
 /// <param name="Log">The end of its log, including commits that still wait for a replica.</param>
 /// <param name="CanBeFollowed">False if the engine could not replicate from it, whatever the history says.</param>
-public sealed record SourceLook(Position Log, bool CanBeFollowed);
+/// <param name="IsOpen">Whether it accepts writes, so that enough other replicas have its log.</param>
+public sealed record SourceLook(Position Log, bool CanBeFollowed, bool IsOpen = false);
 
 /// <summary>
 /// What the protocol needs from a database engine. Every method may be repeated, and throws if it fails. The server may
@@ -55,9 +75,17 @@ public sealed record SourceLook(Position Log, bool CanBeFollowed);
 /// </summary>
 public interface IMemberServer
 {
-    /// <summary>Reads the server's state, and lets a server that has restarted apply what it had received.</summary>
-    /// <param name="acted">The last term in which it led or followed.</param>
-    Task<ServerLook> LookAsync(long acted);
+    /// <summary>Whether <see cref="RebuildAsync"/> works. Otherwise, a manager has to rebuild the server.</summary>
+    bool CanRebuild => true;
+
+    /// <summary>Reads the server's state, and lets an enrolled server that has restarted apply what it had received.</summary>
+    Task<ServerLook> LookAsync(VoterState state);
+
+    /// <summary>Makes every later start of the server inert. The running process keeps its role and its clients.</summary>
+    Task EnrollAsync(VoterState state);
+
+    /// <summary>Undoes <see cref="EnrollAsync"/>, and stores the server's present role in its ordinary settings.</summary>
+    Task WithdrawAsync(VoterState state);
 
     /// <summary>
     /// Returns when the server can never again commit, acknowledge or receive anything under an earlier request, and no
@@ -86,8 +114,11 @@ public interface IMemberServer
     /// <summary>Asks the record's primary, in one session. Returns null unless it leads this term.</summary>
     Task<SourceLook?> AskSourceAsync(TermRecord record);
 
-    /// <summary>Replicates from the record's primary over a link that no other term accepts.</summary>
-    Task FollowAsync(TermRecord record);
+    /// <summary>
+    /// Replicates from the record's primary over a link that no other term accepts, or from the route's source without
+    /// acknowledging.
+    /// </summary>
+    Task FollowAsync(TermRecord record, Route route);
 
     /// <summary>Saves what only this server has, and replaces its data with the primary's. The server ends up inert.</summary>
     Task RebuildAsync(TermRecord record, CancellationToken cancellationToken);

@@ -10,41 +10,49 @@ public sealed partial class Voter
     private long? _startedTerm;
     private long? _fetchingTerm;
     private Position? _applied;
-    private (Task Task, CancellationTokenSource Cancellation)? _rebuild;
 
     /// <summary>Takes one step. The agent calls it in a loop, and repeats it after an exception.</summary>
-    public async Task WorkAsync()
+    /// <returns>Whether the server is about to take up a duty, so that the next step should follow soon.</returns>
+    public async Task<bool> WorkAsync()
     {
-        if (await LockedAsync(AdvanceAsync) is not var (record, asked))
-        {
-            return;
-        }
-
         // The primary may be dead, and the promise that replaces it must not wait for this connection.
-        if (await server.AskSourceAsync(record) is { } source)
+        if (await LockedAsync(AdvanceAsync) is var (record, asked) && await server.AskSourceAsync(record) is { } source)
         {
             await LockedAsync(() => JoinAsync(record, asked, source));
         }
-    }
 
-    // A new link discards the relay log, which may hold one of the two copies of an acknowledged commit.
-    private static bool MayRelink(ServerLook look) => look.Retention is null || look.Backlog is null;
+        return _state is { IsEnrolled: true } and ({ Process: null } or { Duty: Duty.None or Duty.Stop })
+            && time.GetElapsedTime(_advancedAt) < RoutePatience;
+    }
 
     // Brings the server and the file into agreement. No report is made, and nothing is decided, without it.
     private async Task<ServerLook> ObserveAsync()
     {
-        if (await IsRebuildingAsync())
+        if (_isReplacing || await IsRebuildingAsync())
         {
             return new(ServerRole.Down);
         }
 
+        await PaySettingsAsync();
+        if (!_state.IsEnrolled)
+        {
+            return await server.LookAsync(_state);
+        }
+
         if (!_mustSeal)
         {
-            var look = await server.LookAsync(_state.Acted);
+            var look = await server.LookAsync(_state);
             if (MayResume(look))
             {
                 await StartLeadingAsync(_state.RecordOf(_state.Acted)!);
-                look = await server.LookAsync(_state.Acted);
+                look = await server.LookAsync(_state);
+            }
+
+            // An operator has released the primary's commits, and would not want an outage in return.
+            if (_state.Duty == Duty.Lead && look.Role == ServerRole.Stray && IsSameProcess(look))
+            {
+                await LeaveAsync(_state.Charter);
+                return look;
             }
 
             if (IsAsOrdered(look))
@@ -63,16 +71,22 @@ public sealed partial class Voter
         _fetchingTerm = null;
         await server.SealAsync();
         _mustSeal = false;
-        return await NoteAsync(await server.LookAsync(_state.Acted));
+        return await NoteAsync(await server.LookAsync(_state));
     }
 
     // An orderly restart with an unchanged log is only a pause, because no other process has written in the term.
+    // A standby site may have been promoted meanwhile, which only a manager can find out.
     private bool MayResume(ServerLook look) =>
         look is { Role: ServerRole.Restarted, Log: { } log }
         && _state.Duty == Duty.Lead
         && _state.Promised == _state.Acted
         && log.Term == _state.Acted
-        && log >= _state.Seen;
+        && log >= _state.Seen
+        && _state.RecordOf(_state.Acted) is { } record
+        && !record.IsFirst()
+        && record.Rules.Members.All(member => member.Votes);
+
+    private bool IsSameProcess(ServerLook look) => look.Process is not null && look.Process == _state.Process;
 
     private bool IsAsOrdered(ServerLook look) =>
         (_state.Duty, look.Role) switch
@@ -80,6 +94,7 @@ public sealed partial class Voter
             (_, ServerRole.Down) => true,
             (Duty.Lead, ServerRole.Leading or ServerRole.Open) => true,
             (Duty.Follow, ServerRole.Following) => true,
+            (Duty.Follow, _) => look.Route is not null && IsSameProcess(look),
             (Duty.None, ServerRole.Following) => _fetchingTerm == _state.Promised,
             (Duty.None or Duty.Stop, ServerRole.Inert or ServerRole.Forked) => true,
             _ => false,
@@ -87,9 +102,11 @@ public sealed partial class Voter
 
     private async Task<ServerLook> NoteAsync(ServerLook look)
     {
+        await NoteRouteAsync(look);
         if (_state.Duty == Duty.Stop && (look.Log is not null || look.Role == ServerRole.Forked))
         {
             await SaveAsync(_state with { Duty = Duty.None, Debt = _state.DebtAt(look) });
+            _advancedAt = time.GetTimestamp();
         }
         else if (_state.Duty != Duty.None && look.Log > _state.Seen && time.GetElapsedTime(_seenAt) >= SeenInterval)
         {
@@ -116,8 +133,17 @@ public sealed partial class Voter
             return null;
         }
 
-        var isIdle = _state.Duty == Duty.None && (look.Log is not null || look.Role == ServerRole.Forked);
-        if (!isIdle || _state.RecordOf(_state.Promised) is not { } record)
+        if (!_state.IsEnrolled || _state.RecordOf(_state.Promised) is not { } record || record.IsFirst())
+        {
+            return null;
+        }
+
+        if (_state.Duty == Duty.Follow)
+        {
+            await KeepFollowingAsync(record, look);
+        }
+
+        if (_state.Duty != Duty.None || (look.Log is null && look.Role != ServerRole.Forked))
         {
             return null;
         }
@@ -134,13 +160,13 @@ public sealed partial class Voter
             return null;
         }
 
-        return record.Names(name, _state.Id) ? (record, _state) : null;
+        return record.Names(name, _state.Id) || record.Rules.Find(name) is null ? (record, _state) : null;
     }
 
     private async Task CatchUpAsync(TermRecord record, ServerLook look)
     {
         var isBehind = look is { Role: ServerRole.Inert, Log: { } log } && log < record.Base && record.Fits(log);
-        if (isBehind && MayRelink(look) && record.Donor is not null && _state.Acted < record.Term)
+        if (isBehind && !HasRelayLog(look) && record.Donor is not null && _state.Acted < record.Term)
         {
             _fetchingTerm = record.Term;
             await server.FetchAsync(record);
@@ -152,13 +178,14 @@ public sealed partial class Voter
         _startedTerm = null;
         await server.LeadAsync(record);
         _startedTerm = record.Term;
+        _advancedAt = time.GetTimestamp();
     }
 
     // Readers see the primary's whole log, so it opens only when a failover could no longer lose any of it.
     private async Task KeepLeadingAsync(ServerLook look)
     {
         var record = _state.RecordOf(_state.Acted)!;
-        if (_startedTerm != record.Term)
+        if (_startedTerm != record.Term && !record.IsFirst())
         {
             await StartLeadingAsync(record);
         }
@@ -168,81 +195,23 @@ public sealed partial class Voter
             _pause = null;
         }
 
-        var mustOpen = look.Role != ServerRole.Open && _pause is null;
-        if ((!mustOpen && _state.Settled >= record.Term) || !await server.IsReplicatedAsync(record))
+        // A process that has been open, and is closed without a pause, was made read-only by an operator.
+        var mustOpen = _pause is null && !IsSameProcess(look) && (look.Role != ServerRole.Open || look.Process is not null);
+        var isSettled = _state.Settled >= record.Term || record.IsFirst();
+        if ((!mustOpen && isSettled) || !await server.IsReplicatedAsync(record))
         {
             return;
         }
 
-        var replicated = await server.LookAsync(_state.Acted);
+        var replicated = await server.LookAsync(_state);
         if (IsLive(replicated) && replicated.Log is { } log)
         {
             await SaveAsync(_state.Learning([], record.Term) with { Seen = log });
             if (mustOpen)
             {
                 await server.OpenAsync(record);
+                await SaveAsync(_state with { Process = replicated.Process });
             }
         }
-    }
-
-    private async Task<bool> JoinAsync(TermRecord record, VoterState asked, SourceLook source)
-    {
-        var look = await ObserveAsync();
-        if (!ReferenceEquals(_state, asked) || (look.Log is null && look.Role != ServerRole.Forked))
-        {
-            return false;
-        }
-
-        if (look.Log is not { } log || !record.Fits(log) || log > source.Log || !source.CanBeFollowed)
-        {
-            var cancellation = new CancellationTokenSource();
-            _rebuild = (server.RebuildAsync(record, cancellation.Token), cancellation);
-            return false;
-        }
-
-        if (!MayRelink(look))
-        {
-            return false;
-        }
-
-        // This primary has every commit that was ever acknowledged, so no debt needs to reach beyond its log.
-        await SaveAsync(
-            Beginning(Duty.Follow, record.Term, look) with
-            {
-                Debt = Position.Min(_state.Debt, source.Log),
-            }
-        );
-        await server.FollowAsync(record);
-        return true;
-    }
-
-    // A rebuild can take hours, so it runs without the lock. A new term cancels it, because its source may be replaced.
-    private async Task<bool> IsRebuildingAsync()
-    {
-        if (_rebuild is not var (task, cancellation))
-        {
-            return false;
-        }
-
-        if (!task.IsCompleted && !_mustSeal)
-        {
-            return true;
-        }
-
-        _rebuild = null;
-        _mustSeal = true;
-        using (cancellation)
-        {
-#pragma warning disable MA0042 // CancelAsync would continue on another thread, which the simulator cannot order.
-            cancellation.Cancel();
-#pragma warning restore MA0042
-
-            // The server's adapter reports a failure, and the next step starts another rebuild.
-            await task.ConfigureAwait(
-                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
-            );
-        }
-
-        return false;
     }
 }

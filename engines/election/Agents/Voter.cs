@@ -38,7 +38,7 @@ public sealed partial class Voter(
     public Task<Report?> PromiseAsync(long term, bool keepsLeading, Ticket ticket) =>
         RespondAsync(async () =>
         {
-            if (term <= _state.Promised || !IsFresh(ticket))
+            if (!_state.IsEnrolled || term <= _state.Promised || !IsFresh(ticket))
             {
                 return false;
             }
@@ -53,7 +53,7 @@ public sealed partial class Voter(
         {
             // A member that the record removes stores it too, because its vote counts for the earlier terms.
             var isForAnother = record.Rules.Find(name) is not null && !record.Names(name, _state.Id);
-            if (record.Term < _state.Promised || isForAnother)
+            if (!_state.IsEnrolled || record.Charter != _state.Charter || record.Term < _state.Promised || isForAnother)
             {
                 return false;
             }
@@ -69,7 +69,7 @@ public sealed partial class Voter(
         RespondAsync(async () =>
         {
             // A term is led once, because a second process could write other commits at the same positions.
-            if (_state.Promised != term || _state.Acted >= term || _state.RecordOf(term) is not { } record)
+            if (!_state.IsEnrolled || _state.Promised != term || _state.Acted >= term || _state.RecordOf(term) is not { } record)
             {
                 return false;
             }
@@ -81,7 +81,8 @@ public sealed partial class Voter(
                 return false;
             }
 
-            await SaveAsync(Beginning(Duty.Lead, term, look) with { Debt = default, Retention = null });
+            var opened = record.IsRenewal() ? _state.Process : null;
+            await SaveAsync(Beginning(Duty.Lead, term, look) with { Debt = default, Retention = null, Process = opened, Route = Route.Direct });
             await StartLeadingAsync(record);
             return true;
         });
@@ -94,6 +95,8 @@ public sealed partial class Voter(
             {
                 return false;
             }
+
+            await SaveAsync(_state with { Process = null });
 
             // A repeated request does not extend the pause.
             _pause ??= (time.GetTimestamp(), budget);
@@ -111,8 +114,7 @@ public sealed partial class Voter(
     private bool IsFresh(Ticket ticket) =>
         ticket.Process == process && time.GetElapsedTime(ticket.IssuedAt) < TicketLife;
 
-    private bool IsLive(ServerLook look) =>
-        _state.Duty == Duty.Lead && look.Role is (ServerRole.Leading or ServerRole.Open);
+    private bool IsLive(ServerLook look) => _state is { IsEnrolled: true, Duty: Duty.Lead } && look.Role is (ServerRole.Leading or ServerRole.Open);
 
     private VoterState Beginning(Duty duty, long term, ServerLook look) =>
         _state with
@@ -121,6 +123,7 @@ public sealed partial class Voter(
             Acted = term,
             Seen = look.Log ?? _state.Seen,
             Retention = look.Retention,
+ Process = null,
         };
 
     // The seal itself is left to the look that ends every request, which also repeats it after a failure.
@@ -164,13 +167,17 @@ public sealed partial class Voter(
         {
             Name = name,
             Id = _state.Id,
+ Charter = _state.Charter.Number,
+ IsEnrolled = _state.IsEnrolled,
             Promised = _state.Promised,
             Settled = _state.Settled,
             Records = _state.Records,
             Acted = _state.Acted,
             Debt = _state.DebtAt(look),
             Log = look.Log,
-            Activity = ActivityOf(look),
+            HasBacklog = look.Backlog is not null,
+ NeedsRebuild = NeedsRebuild(look),
+ Activity = ActivityOf(look),
             NeedsRenewal = look.NeedsRenewal,
             PromiseAge = time.GetElapsedTime(_promisedAt),
             StalledFor = time.GetElapsedTime(_advancedAt),

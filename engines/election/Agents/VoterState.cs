@@ -22,6 +22,15 @@ public sealed record VoterState
     /// <summary>A random identity. An agent that has lost this file has forgotten its promises, so it gets a new one.</summary>
     public required string Id { get; init; }
 
+    /// <summary>The latest charter under which it has voted.</summary>
+    public Charter Charter { get; init; }
+
+    /// <inheritdoc cref="Report.IsEnrolled"/>
+    public bool IsEnrolled { get; init; }
+
+    /// <summary>Whether the server's settings have yet to follow a change of <see cref="IsEnrolled"/>.</summary>
+    public bool OwesSettings { get; init; }
+
     /// <inheritdoc cref="Report.Promised"/>
     public long Promised { get; init; }
 
@@ -45,6 +54,12 @@ public sealed record VoterState
 
     /// <summary>The value of <see cref="ServerLook.Retention"/> when a follower's duty began.</summary>
     public string? Retention { get; init; }
+
+    /// <summary>The server process that has taken up the duty. What changes in that process is an operator's doing.</summary>
+    public string? Process { get; init; }
+
+    /// <summary>How the server replicates whenever it follows.</summary>
+    public Route Route { get; init; } = Route.Direct;
 
     /// <summary>The record of a term, or null.</summary>
     public TermRecord? RecordOf(long term) => Records.FirstOrDefault(record => record.Term == term);

@@ -10,8 +10,7 @@ public sealed record Keep(TermRecord Record, bool IsOpen) : Decision;
 
 /// <summary>The record can still be led: assign it, and then let its primary lead.</summary>
 /// <param name="Record">The newest record.</param>
-/// <param name="MayLoseCommits">Set only by the pass that has created the record. See <see cref="Verdict"/>.</param>
-public sealed record Finish(TermRecord Record, bool MayLoseCommits = false) : Decision;
+public sealed record Finish(TermRecord Record) : Decision;
 
 /// <summary>Begin a new term under the same primary.</summary>
 /// <param name="Primary">The primary, which keeps its clients.</param>
@@ -21,7 +20,11 @@ public sealed record Renew(string Primary, ClusterRules Rules) : Decision;
 /// <summary>Seal every member, and begin a new term.</summary>
 /// <param name="Candidates">Who may lead it, most preferred first; null for whoever has the latest log.</param>
 /// <param name="Rules">The new term's rules.</param>
-public sealed record Elect(IReadOnlyList<string>? Candidates, ClusterRules Rules) : Decision;
+/// <param name="IsForced">Whether it rests on an operator's word instead of <see cref="Safety"/>.</param>
+public sealed record Elect(IReadOnlyList<string>? Candidates, ClusterRules Rules, bool IsForced = false) : Decision;
+
+/// <summary>An agent has left the charter, so the cluster holds no more elections under it.</summary>
+public sealed record Ended : Decision;
 
 /// <summary>Nothing can be done now.</summary>
 /// <param name="Obstacle">The reason.</param>

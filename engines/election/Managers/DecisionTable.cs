@@ -28,7 +28,7 @@ public static class DecisionTable
 
         // 1. The primary leads as desired.
         var keep = staysPrimary && primary!.Acted == newest.Term ? new Keep(newest, IsOpen(primary)) : null;
-        if (keep is not null && isCurrent && rules.Revision == newest.Rules.Revision && !primary!.NeedsRenewal)
+        if (keep is not null && isCurrent && rules.Revision == newest.Rules.Revision && !primary!.NeedsRenewal && !newest.IsFirst())
         {
             return keep;
         }
@@ -64,6 +64,12 @@ public static class DecisionTable
             return election;
         }
 
+        if (hasFailed && intent.IsForced && survey.Best is not null)
+        {
+            var forced = new Elect(election.Candidates, Planner.WithoutSilentVoters(rules, survey), IsForced: true);
+            return Planner.ChooseCandidate(survey, forced) is null ? new Wait(Obstacle.NoCandidate, []) : forced;
+        }
+
         return keep is not null && survey.HighestTerm == newest.Term
             ? keep
             : wait ?? new Wait(Obstacle.PrimaryMayWork, [newest.Primary]);
@@ -78,7 +84,7 @@ public static class DecisionTable
         primary is { Activity: Activity.Paused }
         && target is not null
         && target != primary.Name
-        && survey.Of(target)?.Log >= primary.Log;
+        && survey.Of(target) is { HasBacklog: false } candidate && candidate.Log >= primary.Log;
 
     private static bool CanBeLed(Survey survey, TermRecord record)
     {
@@ -91,7 +97,7 @@ public static class DecisionTable
             record.Donor is { } donor && survey.Of(donor.Name)?.Log == record.Base && candidate.Log < record.Base;
         var canReachBase = (candidate.Log == record.Base || canFetch) && !HasStalled(survey, record);
         return (record.IsRenewal() ? candidate.IsLive() : canReachBase)
-            && record.Rules.CanCommit(record.Primary, survey.Runs)
+            && (record.IsForced || record.Rules.CanCommit(record.Primary, survey.Runs))
             && record.Checked.All(voters => voters.HasMajority(survey.Reports));
     }
 
@@ -109,9 +115,14 @@ public static class DecisionTable
             return true;
         }
 
-        return !record.Rules.CanCommit(record.Primary, name =>
-            survey.Of(name) is not { } report || (report.Promised <= record.Term && Knows(record, report))
-        );
+                // A silent candidate has had its time if no replica has joined it.
+        var isSilent = survey.Of(record.Primary) is null;
+        return !record.Rules.CanCommit(record.Primary, name => survey.Of(name) is not { } report || MayAcknowledge(report));
+
+        bool MayAcknowledge(Report report) =>
+            report.Promised <= record.Term
+            && Knows(record, report)
+            && !(isSilent && report.Acted < record.Term && report.Promised == record.Term && report.PromiseAge > PlanningTime && !report.NeedsRebuild);
     }
 
     // A primary that is down may be restarting in an orderly way, which is only a pause.

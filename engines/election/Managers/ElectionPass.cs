@@ -7,15 +7,31 @@ namespace Ham4Db.Election.Managers;
 /// <param name="voterOf">The agent of a member.</param>
 public sealed class ElectionPass(Func<Member, IVoter> voterOf)
 {
+    /// <summary>What the enrolled agents reported at the start of the latest pass.</summary>
+    public Survey Seen { get; private set; } = new([]);
+
     /// <summary>Runs one pass.</summary>
-    /// <returns><see cref="Keep"/> while a primary leads, <see cref="Finish"/> while a term begins, or <see cref="Wait"/>.</returns>
+    /// <returns>
+    /// <see cref="Keep"/> while a primary leads, <see cref="Finish"/> while a term begins, <see cref="Wait"/> or
+    /// <see cref="Ended"/>. It is <see cref="Elect"/> only if the intent forbids that.
+    /// </returns>
     public async Task<Decision> RunAsync(Intent intent)
     {
-        var look = await LookAsync(intent.Rules);
+        var all = await LookAsync(intent.Rules);
+        var charter = intent.First?.Charter.Number ?? all.Reports.Select(report => report.Charter).DefaultIfEmpty().Max();
+        if (all.Reports.Any(report => report.Charter > charter || (report.Charter == charter && !report.IsEnrolled)))
+        {
+            var remaining = all.MembersWith(intent.Rules).Where(member => all.Of(member.Name)?.IsEnrolled == true);
+            await WithdrawAsync(remaining, charter);
+            return new Ended();
+        }
+
+        var look = await EnrollAsync(all, charter, intent);
+        Seen = look;
         var decision = DecisionTable.Decide(look, intent);
         decision = decision switch
         {
-            Elect election => await ElectAsync(look, election, intent),
+            Elect election when intent.MayElect => await ElectAsync(look, election, intent),
             Renew renewal => await RenewAsync(look, renewal, intent),
             Finish finish => await FinishAsync(look, look, finish),
             _ => decision,
@@ -38,6 +54,10 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
         return new Survey(first.Reports.Concat(second.Reports));
     }
 
+    /// <summary>Ends a charter on every agent that responds.</summary>
+    public Task<Survey> WithdrawAsync(IEnumerable<Member> members, long charter) =>
+        AskAsync(members, member => voterOf(member).WithdrawAsync(charter));
+
     private static bool Lacks(Report report, TermRecord record, long settled) =>
         report.Settled < settled || report.Records.All(known => known.Term != record.Term);
 
@@ -57,13 +77,31 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
         return Safety.Judge(rest.AfterPromises(renewal.Primary), acceptsLoss: false).Obstacle is null ? spared : [];
     }
 
+    // An agent that is new, or has lost its file, counts only once it has taken its server over.
+    private async Task<Survey> EnrollAsync(Survey all, long charter, Intent intent)
+    {
+        var enrolled = new Survey(all.Reports.Where(report => report.Charter == charter));
+        if (enrolled.Reports.Count == all.Reports.Count || (enrolled.Records is [.., var newest] ? newest : intent.First) is not { } record)
+        {
+            return enrolled;
+        }
+
+        var outside = enrolled.MembersWith(intent.Rules).Where(member => all.Of(member.Name)?.Charter < charter);
+        var joined = await AskAsync(outside, member => voterOf(member).EnrollAsync(record, all.Of(member.Name)!.Ticket));
+        return new Survey(enrolled.Reports.Concat(joined.Reports));
+    }
+
     private async Task<Decision> ElectAsync(Survey look, Elect election, Intent intent)
     {
+        var term = Planner.TermOf(look, election);
+
         // A primary goes first, so that its replicas still acknowledge its last commits and receive the end of its log.
-        var primaries = await PromiseAsync(look, look.Reports.Where(report => report.IsLive()), intent);
-        var others = await PromiseAsync(look, look.Reports.Where(report => !report.IsLive()), intent);
+        var primaries = await PromiseAsync(look, term, look.Reports.Where(report => report.IsLive()), intent);
+        var others = await PromiseAsync(look, term, look.Reports.Where(report => !report.IsLive()), intent);
         var promises = new Survey(primaries.Reports.Concat(others.Reports));
-        var verdict = Safety.Judge(promises, intent.AcceptsLoss);
+        var verdict = election.IsForced && promises.Best is not null
+            ? new Verdict(Obstacle: null, [], [], MayLoseCommits: true)
+            : Safety.Judge(promises, intent.AcceptsLoss);
         if (verdict.Obstacle is { } obstacle)
         {
             return new Wait(obstacle, verdict.Awaited);
@@ -71,13 +109,13 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
 
         var donor = look.MembersWith(intent.Rules).First(member => member.Name == promises.Best!.Name);
         return Planner.Plan(look, promises, verdict, election, donor) is { } record
-            ? await FinishAsync(look, promises, new Finish(record, verdict.MayLoseCommits))
+            ? await FinishAsync(look, promises, new Finish(record))
             : new Wait(Obstacle.NoCandidate, []);
     }
 
     private async Task<Decision> RenewAsync(Survey look, Renew renewal, Intent intent)
     {
-        var kept = await PromiseAsync(look, [look.Of(renewal.Primary)!], intent, keepsLeading: true);
+        var kept = await PromiseAsync(look, look.NextTerm, [look.Of(renewal.Primary)!], intent, keepsLeading: true);
         if (kept.Of(renewal.Primary)?.IsLive() != true)
         {
             return new Wait(Obstacle.PrimaryMayWork, [renewal.Primary]);
@@ -85,7 +123,7 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
 
         var spared = ChooseSpared(look, renewal);
         var asked = look.Reports.Where(report => report.Name != renewal.Primary && !spared.Contains(report.Name));
-        var others = await PromiseAsync(look, asked, intent);
+        var others = await PromiseAsync(look, look.NextTerm, asked, intent);
         var promises = new Survey(kept.Reports.Concat(others.Reports));
         var verdict = Safety.Judge(promises, acceptsLoss: false);
         if (verdict.Obstacle is { } obstacle)
@@ -111,20 +149,21 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
         return finish;
     }
 
-    private Task<Survey> PromiseAsync(Survey look, IEnumerable<Report> of, Intent intent, bool keepsLeading = false)
+    private Task<Survey> PromiseAsync(Survey look, long term, IEnumerable<Report> of, Intent intent, bool keepsLeading = false)
     {
         var tickets = of.ToDictionary(report => report.Name, report => report.Ticket);
         return AskAsync(look.MembersWith(intent.Rules).Where(member => tickets.ContainsKey(member.Name)), member =>
-            voterOf(member).PromiseAsync(look.NextTerm, keepsLeading, tickets[member.Name])
+            voterOf(member).PromiseAsync(term, keepsLeading, tickets[member.Name])
         );
     }
 
     private Task<Survey> AssignAsync(IEnumerable<Report> to, TermRecord record, Survey known)
     {
         var names = to.Select(report => report.Name).ToList();
-        var earlier = known.Records.Where(one => one.Term >= known.Settled && one.Term < record.Term).ToList();
+        var settled = record.IsForced ? record.Term : known.Settled;
+        var earlier = known.Records.Where(one => one.Term >= settled && one.Term < record.Term).ToList();
         return AskAsync(known.MembersWith(record.Rules).Where(member => names.Contains(member.Name)), member =>
-            voterOf(member).AssignAsync(record, earlier, known.Settled)
+            voterOf(member).AssignAsync(record, earlier, settled)
         );
     }
 }

@@ -4,6 +4,12 @@ namespace Ham4Db.Election.Managers;
 /// <param name="Rules">The desired rules. They are ignored if the agents know a later revision.</param>
 public sealed record Intent(ClusterRules Rules)
 {
+    /// <summary>The first record of the charter; null to take the agents' latest charter.</summary>
+    public TermRecord? First { get; init; }
+
+    /// <summary>False if the pass must only name an election that is due, because no recovery has been opened for it.</summary>
+    public bool MayElect { get; init; } = true;
+
     /// <summary>The members that may be promoted, most preferred first. Null allows every voter, latest log first.</summary>
     public IReadOnlyList<string>? Candidates { get; init; }
 
@@ -15,4 +21,7 @@ public sealed record Intent(ClusterRules Rules)
 
     /// <summary>Whether an operator accepts that commits may be lost.</summary>
     public bool AcceptsLoss { get; init; }
+
+    /// <summary>Whether an operator vouches that the members that do not respond are down, and accepts any loss.</summary>
+    public bool IsForced { get; init; }
 }

@@ -4,19 +4,32 @@ namespace Ham4Db.Election.Managers;
 public static class Planner
 {
     // A member whose log is older than this many terms is rebuilt.
-    private const int LongestHistory = 256;
+    private const int LongestHistory = 64;
 
-    /// <summary>The record with which a cluster starts. Logs without a marker count as its term, and nobody leads it.</summary>
+    // More terms than the members that a forced term has left out can have held among themselves.
+    private const long ForcedLead = 10_000;
+
+    /// <summary>The record of a running cluster, with which a charter begins. Logs without a later marker belong to it.</summary>
     /// <param name="rules">The first rules.</param>
-    /// <param name="survey">A report of every voter.</param>
-    public static TermRecord First(ClusterRules rules, Survey survey) =>
+    /// <param name="primary">The present primary.</param>
+    /// <param name="survey">A report of every member.</param>
+    /// <param name="id">A random value.</param>
+    public static TermRecord First(ClusterRules rules, string primary, Survey survey, Guid id) =>
         new()
         {
-            Term = survey.Best?.Log?.Term ?? 0,
-            Primary = rules.Voters().First(),
+            Charter = new(Math.Max(survey.HighestTerm, survey.Reports.Max(report => report.Charter)) + 1, id),
+            Term = survey.Of(primary)?.Log?.Term ?? 0,
+            Primary = primary,
             Rules = rules,
             Ids = IdsOf(rules, survey.IdOf),
-            Base = survey.Best?.Log ?? default,
+            Base = survey.Of(primary)?.Log ?? default,
+        };
+
+    /// <summary>The rules of a forced term. Its later elections could otherwise never get a majority.</summary>
+    public static ClusterRules WithoutSilentVoters(ClusterRules rules, Survey survey) =>
+        rules with
+        {
+            Members = [.. rules.Members.Select(member => survey.Of(member.Name) is null ? member with { Votes = false } : member)],
         };
 
     /// <summary>The first candidate that can reach the best log without a rebuild, and has enough acknowledgers.</summary>
@@ -32,9 +45,12 @@ public static class Planner
                 .ThenByDescending(report => report.Name == survey.Records[^1].Primary);
         return candidates.FirstOrDefault(candidate =>
             history.Any(end => end.Term == candidate.Log?.Term && candidate.Log <= end)
-            && election.Rules.CanCommit(candidate.Name, survey.Runs)
+            && (election.IsForced ? election.Rules.Find(candidate.Name) is { Votes: true } : election.Rules.CanCommit(candidate.Name, survey.Runs))
         );
     }
+
+    /// <summary>The term that an election asks the agents to promise.</summary>
+    public static long TermOf(Survey look, Elect election) => look.NextTerm + (election.IsForced ? ForcedLead : 0);
 
     /// <summary>The record of an election, or null if it has no candidate.</summary>
     public static TermRecord? Plan(Survey look, Survey promises, Verdict verdict, Elect election, Member donor)
@@ -47,6 +63,9 @@ public static class Planner
         var best = promises.Best!;
         return Outline(look, promises, verdict, candidate.Name, election.Rules) with
         {
+            Term = TermOf(look, election),
+            IsForced = election.IsForced,
+            MayLoseCommits = verdict.MayLoseCommits || promises.Records.Any(record => record.MayLoseCommits && record.Term > promises.Settled),
             Base = best.Log,
             Donor = candidate.Log == best.Log ? null : donor,
             History = HistoryOf(promises, best.Log!.Value),
@@ -69,6 +88,7 @@ public static class Planner
     ) =>
         new()
         {
+            Charter = look.Records[^1].Charter,
             Term = look.NextTerm,
             Primary = primary,
             Rules = rules,

@@ -26,7 +26,7 @@ public sealed class Survey
     public long HighestTerm { get; }
 
     /// <summary>The term that the next promise is for.</summary>
-    public long NextTerm => HighestTerm + 1;
+    public long NextTerm => Math.Max(HighestTerm, Records.Count > 0 ? Records[^1].Charter.Number : 0) + 1;
 
     /// <summary>The running server with the latest log, or null.</summary>
     public Report? Best { get; }

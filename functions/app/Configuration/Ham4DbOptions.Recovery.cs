@@ -136,6 +136,9 @@ public sealed partial record Ham4DbOptions
     /// <summary>Makes a read-only primary writable, unless another instance may be writable.</summary>
     public bool RecoverNonWriteableMaster { get; init; }
 
+    /// <summary>The protected clusters whose agents elect the primary.</summary>
+    public IReadOnlyList<string> ElectionClusterFilters { get; init; } = [];
+
     /// <summary>Only the other co-primary may replace a dead one.</summary>
     public bool CoMasterRecoveryMustPromoteOtherCoMaster { get; init; } = true;
 

@@ -158,6 +158,9 @@ public static class ServiceRegistration
         services.AddSingleton<FailureCheck>();
         services.AddSingleton<PrimaryIsolation>();
         services.AddSingleton<FailoverPlanning>();
+ services.AddSingleton<AgentVoters>();
+ services.AddSingleton<ElectionDriver>();
+ services.AddSingleton<ElectedSwitchover>();
         services.AddSingleton<PromotionChecks>();
         services.AddSingleton<OldPrimaryFence>();
         services.AddSingleton<OldPrimaryReturn>();

@@ -13,6 +13,10 @@ public sealed class ClusterEvaluation(
     RecoveryTrigger trigger,
     TermExchange terms,
     PauseUpkeep pause,
+ ElectionWatch elections,
+ ElectionGate gate,
+ ElectionCharter charter,
+ GlobalSwitchCache globalSwitch,
     OrphanedWork orphans,
     DetachedTerm detached,
     UnsettledWork unsettled,
@@ -115,8 +119,16 @@ public sealed class ClusterEvaluation(
             return;
         }
 
-        // A full disk does not hold this fence back.
-        await stale.RunAsync(topology, findings, cancellationToken);
+        // A full disk holds neither of these back.
+        if (cluster.State.HoldsElections())
+        {
+            gate.Global = await globalSwitch.ReadAsync(cancellationToken);
+            elections.Judge(topology, findings, client, cancellationToken);
+        }
+        else
+        {
+            await stale.RunAsync(topology, findings, cancellationToken);
+        }
 
         // What began now would go on when there is room, by what was seen long before.
         if (WhyNoRoom() is { } reason)
@@ -169,7 +181,8 @@ public sealed class ClusterEvaluation(
         await writer.WriteAsync(record, topology, cancellationToken);
         await primaries.RunAsync(record, topology);
         await detections.SignalAsync(record, topology, client, cancellationToken);
-        await demotions.ReviewAsync(topology, client, cancellationToken);
+        await (cluster.State.HoldsElections() ? Task.CompletedTask : demotions.ReviewAsync(topology, client, cancellationToken));
+ charter.Begin(topology, client, cancellationToken);
         await reconciler.RunAsync(record, topology, client, cancellationToken);
         await health.RunAsync(record, topology, client, cancellationToken);
         await protection.RunAsync(record, topology, client, cancellationToken);

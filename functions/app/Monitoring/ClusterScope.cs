@@ -20,7 +20,7 @@ public static class ClusterScope
             .AddScoped<FencedStarts>()
             .AddScoped<ClusterEvaluation>()
             .AddScoped<RecoveryTrigger>()
-            .AddScoped<OwnerPrecedence>()
+            .AddScoped<OwnerPrecedence>().AddScoped<ElectionGate>().AddScoped<ElectionWatch>().AddScoped<ElectionRecords>().AddScoped<ElectionCharter>()
             .AddScoped<OrphanedWork>()
             .AddScoped<AbandonedChange>()
             .AddScoped<DetachedTerm>()

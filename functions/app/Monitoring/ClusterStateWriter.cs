@@ -14,6 +14,7 @@ public sealed class ClusterStateWriter(
     PeriodicAccessCheck access,
     DiskWatch disks,
     SetupWatch setups,
+ ElectionWatch elections,
     OwnParts parts,
     FleetStore store,
     ManagerHeartbeats managers,
@@ -53,7 +54,8 @@ public sealed class ClusterStateWriter(
                 ? await forecast.MakeAsync(topology, primary, names, cluster.State, unroutable, cancellationToken)
                 : null,
             Pause = options.Pauses.Find(topology)?.ToNotice(time.GetUtcNow()),
-            Unroutable = unroutable,
+            ElectionWait = elections.Wait,
+ Unroutable = unroutable,
             Findings = findings,
             FailedChecks =
             [

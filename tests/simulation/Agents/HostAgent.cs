@@ -4,6 +4,7 @@ using System.Text;
 using Agent::Ham4Db.Agent.Actions;
 using Agent::Ham4Db.Agent.Commands;
 using Agent::Ham4Db.Agent.Configuration;
+using Agent::Ham4Db.Agent.Elections;
 using Agent::Ham4Db.Agent.Fencing;
 using Agent::Ham4Db.Agent.Hosting;
 using Agent::Ham4Db.Agent.Http;
@@ -55,7 +56,7 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
     /// <summary>The unit that systemd runs before the database when the host or the server starts.</summary>
     public void RunBootUnit()
     {
-        if (Process is not null)
+        if (Process is not null || server.StartsInert)
         {
             return;
         }
@@ -112,6 +113,12 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
             .AddSingleton<IDatabase>(database)
             .AddSingleton<IDataReplacement>(new SimReplacement(database, _copy))
             .AddSingleton<InstanceAgentService>();
+        if (server is not OpenGaussServer)
+        {
+            services.AddSingleton<IElectedServer>(provider =>
+                SimMember.Beside(server, process, () => provider.GetRequiredService<OperationDesk>().State.HalfBuiltBy is not null));
+        }
+
         if (site.Setup.IsSupervised)
         {
             services
@@ -201,7 +208,8 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
     {
         protected override void Replace(string path, byte[] content)
         {
-            if (host.IsDiskFull)
+            // The reserve for a full disk is simulated only for the promises.
+ if (host.IsDiskFull && Path.GetFileName(path) != VoterName)
             {
                 throw new IOException("No space left on device");
             }

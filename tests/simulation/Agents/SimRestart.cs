@@ -23,7 +23,7 @@ internal sealed class SimRestart(SimDatabase database, WriteLease lease) : IRest
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        if (database.Server is PostgreSqlServer { Signal: null } primary)
+        if (database.Server is PostgreSqlServer { Signal: null, StartsInert: false } primary)
         {
             database.EnsureRoom();
             primary.SetDefaultReadOnly(true);

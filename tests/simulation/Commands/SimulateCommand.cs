@@ -38,6 +38,11 @@ internal sealed class SimulateCommand : Command
         Description = "Skips the seeds of protected clusters.",
     };
 
+    private readonly Option<bool> _elections = new("--elections")
+    {
+        Description = "Lets the agents elect the primary, and skips the seeds of clusters in which they cannot.",
+    };
+
     private readonly Option<bool> _first = new("--first") { Description = "Stops at the first violation." };
     private readonly Option<int[]> _only = new("--only")
     {
@@ -67,8 +72,7 @@ internal sealed class SimulateCommand : Command
             _engine,
             _faults,
             _protected,
-            _unprotected,
-            _first,
+            _unprotected, _elections, _first,
             _only,
             _vary,
             _transcripts,
@@ -112,8 +116,9 @@ internal sealed class SimulateCommand : Command
         );
     }
 
-    private int Play(ParseResult arguments, Func<int, Scenario> draw)
+    private int Play(ParseResult arguments, Func<int, Scenario> drawPlain)
     {
+        var draw = arguments.GetValue(_elections) ? seed => drawPlain(seed).WithElections() : drawPlain;
         var engine = arguments.GetValue(_engine);
         var kinds = arguments.GetValue(_faults) ?? [];
         var seeds = arguments.GetValue(_only) is [_, ..] chosen
@@ -152,7 +157,7 @@ internal sealed class SimulateCommand : Command
         return 1;
 
         bool IsWanted(Scenario scenario) =>
-            (engine is null || scenario.Setup.Engine == engine)
+            (engine is null || scenario.Setup.Engine == engine) && (scenario.Setup.HoldsElections || !arguments.GetValue(_elections))
             && (kinds.Length == 0 || scenario.Faults.Any(fault => kinds.Contains(fault.Kind)))
             && !arguments.GetValue(scenario.Setup.IsProtected ? _unprotected : _protected);
 

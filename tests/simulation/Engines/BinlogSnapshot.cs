@@ -118,7 +118,7 @@ internal static class BinlogSnapshot
         {
             Source = server.Key() with { Host = host },
             SourceServerNumber = server.SourceNumber,
-            User = "repl",
+            User = server.AgentLink ?? "repl",
             Receiver = server switch
             {
                 { Receiver.IsConnected: true } => ReplicationThreadState.Running,

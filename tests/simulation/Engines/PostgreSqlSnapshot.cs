@@ -65,7 +65,7 @@ internal static class PostgreSqlSnapshot
     private static ReplicationClient Client(PostgreSqlServer server, Server standby) =>
         new()
         {
-            Name = standby.Host.Name,
+            Name = standby.LinkName,
             Host = standby.Host.Address,
             Acknowledges = !server.IsStandby && server.WaitsFor(standby) && standby.Receiver.IsConnected,
         };
@@ -95,7 +95,7 @@ internal static class PostgreSqlSnapshot
             WaitForReplicaCount = server.RequiredStandbys,
             ConnectedReplicas = server.IsStandby ? 0 : standbys.Count(server.WaitsFor),
             WaitingCommit = server.Waiting is [var oldest, ..] ? $"{oldest.Since.Ticks}" : null,
-            StandbyName = server.IsStandby ? server.Host.Name : "",
+            StandbyName = server.IsStandby ? server.LinkName : "",
             SynchronousStandbyNames = server.IsStandby ? "" : server.StandbyNames,
         };
     }

@@ -35,8 +35,8 @@ internal sealed class Damage(Truth truth)
             return false;
         }
 
-        // Only the agent can reach openGauss.
-        var needsAgent = !server.IsResponsive || server is OpenGaussServer;
+        // Only the agent can reach openGauss, and only the agent votes.
+        var needsAgent = !server.IsResponsive || server is OpenGaussServer || truth.Setup.HoldsElections;
         var hangs = server.Process is { IsDead: false, IsStopped: true, IsOnlySignaled: false };
         return !hangs && (!needsAgent || truth.AgentOf(server) is { Listening.IsRunning: true });
     }

@@ -73,9 +73,22 @@ internal sealed class Judge : IDisposable
             }
         }
 
+        if (Truth.Setup.HoldsElections && !await AwaitElectionsAsync())
+        {
+            return false;
+        }
+
         Scheduler.Nature.Every(Tick, OnTick);
         Scheduler.Nature.Every(AskInterval, () => Scheduler.Observe(_verdicts.AskAsync()));
         return true;
+    }
+
+    private async Task<bool> AwaitElectionsAsync()
+    {
+        bool IsLinked() => Truth.World.Servers.TrueForAll(server => server.LedTerm is not null || (server.AgentLink is not null && server.Receiver.IsConnected));
+        await Scheduler.UntilAsync(IsLinked, SettleLimit);
+        await Scheduler.DelayAsync(Truth.Notice);
+        return await AwaitHealthAsync(Truth.Now + SettleLimit, IsLinked);
     }
 
     private async Task<bool> AwaitHealthAsync(TimeSpan end, Func<bool> isReady)

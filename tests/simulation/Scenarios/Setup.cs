@@ -99,6 +99,9 @@ internal sealed record Setup(SimEngine Engine)
     /// <summary>No agent recognizes a restored primary, as after a reboot, so the managers have to.</summary>
     public bool BackupsLackMark { get; init; }
 
+    /// <summary>ElectionClusterFilters matches the cluster, so its agents elect the primary.</summary>
+    public bool HoldsElections { get; init; }
+
     public bool IsPlaced => Zones.Count > 0 || StandbyServers > 0;
 
     public bool IsMySqlFamily => Engine is SimEngine.MySql or SimEngine.MariaDb;
@@ -170,7 +173,8 @@ internal sealed record Setup(SimEngine Engine)
             Managers == 1 ? "1 manager" : $"{Managers} managers",
             HostsStore ? "the store on the cluster" : "",
             HasAgents ? "agents" : "no agents",
-            IsSupervised ? "watchdogs and restarts" : "",
+            HoldsElections ? "elections" : "",
+ IsSupervised ? "watchdogs and restarts" : "",
             HasRouter ? "HAProxy" : "",
             ReportingServer > 0 ? $"db{ReportingServer} only reports" : "",
             PriorityServer > 0 ? $"db{PriorityServer} has priority" : "",

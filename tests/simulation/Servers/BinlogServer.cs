@@ -48,6 +48,9 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
 
     public long TimeoutMilliseconds { get; set; }
 
+    /// <summary>The accounts that its agent has created for links.</summary>
+    public HashSet<string> LinkAccounts { get; } = [];
+
     /// <summary>The channel's source; null without a channel.</summary>
     public string? SourceHost { get; private set; }
 
@@ -180,10 +183,28 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
         StopApplier();
         DiscardRelayLog();
         SourceHost = address;
+ AgentLink = null;
         RunsEvents &= address is null;
         LastSource = null;
         IsRefused = false;
         HasApplierError = false;
+    }
+
+    /// <summary>Starts the applier on the relay log that it has, which MariaDB needs a file position for.</summary>
+    public void ResumeApplier()
+    {
+        IsApplying = true;
+        Apply();
+    }
+
+    public override bool Admits(Server replica) => replica.AgentLink is not { } account || account == "repl" || LinkAccounts.Contains(account);
+
+    /// <summary>Logs a transaction that waits for a replica like any other.</summary>
+    public void Commit(long term, Action<bool> answer)
+    {
+        WriteMarker(term);
+        Waiting.Add(new Commit(Log.Count, Now, answer));
+        Settle();
     }
 
     public abstract bool HasApplied(Entry entry);
@@ -236,7 +257,7 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
     public override Backup TakeBackup()
     {
         var (log, files, source) = (Log.ToArray(), Files.ToArray(), SourceHost);
-        var ranEvents = RunsEvents;
+        var (ranEvents, link, accounts) = (RunsEvents, AgentLink, LinkAccounts.ToList());
         return new(Now, Restore);
 
         void Restore()
@@ -244,6 +265,9 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
             ChangeSource(source);
             Replace(log);
             RunsEvents = ranEvents;
+ AgentLink = link;
+ LinkAccounts.Clear();
+ LinkAccounts.UnionWith(accounts);
             Files.Clear();
             Files.AddRange(files);
         }
@@ -287,8 +311,11 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
     {
         ReadOptionFile();
         Files.Add(Log.Count);
-        StartReceiver();
-        StartApplier();
+        if (!StartsInert)
+        {
+            StartReceiver();
+            StartApplier();
+        }
     }
 
     protected override void OnExit()
@@ -344,7 +371,7 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
         IsReadOnly = StartsReadOnly;
         IsSourceEnabled = false;
         IsSourceActive = false;
-        IsReplicaEnabled = StartsAcknowledging;
+        IsReplicaEnabled = StartsAcknowledging && !StartsInert;
         TimeoutMilliseconds = Setup.Waiting == Scenarios.Waiting.Briefly ? 1000 : LongestTimeout;
     }
 

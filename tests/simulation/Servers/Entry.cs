@@ -5,7 +5,8 @@ namespace Ham4Db.Simulator.Servers;
 /// <param name="Number">The number in its GTID, or its transaction ID.</param>
 /// <param name="Row">The row that it inserts; 0 for a record such as a checkpoint.</param>
 /// <param name="WrittenAt">By the clock of the server that wrote it.</param>
-internal readonly record struct Entry(int Origin, long Number, long Row, DateTimeOffset WrittenAt);
+/// <param name="Term">The term of the last marker up to here, which is the first entry of its term.</param>
+internal readonly record struct Entry(int Origin, long Number, long Row, DateTimeOffset WrittenAt, long Term = 0);
 
 /// <summary>A server's data directory at one moment.</summary>
 /// <param name="Restore">Puts it back on the same server, which must be down.</param>

@@ -16,6 +16,9 @@ internal sealed class Link(Server source, Server replica, int start)
 
     public bool Acknowledges { get; } = replica.AcknowledgesReceipt;
 
+    /// <summary>The account or the application_name with which it was opened.</summary>
+    public string Name { get; } = replica.LinkName;
+
     /// <summary>The index of the next entry that the source sends.</summary>
     public int Next { get; set; } = start;
 

@@ -86,12 +86,16 @@ internal sealed class MariaDbServer(World world, Host host, Setup setup) : Binlo
         ReplicatedPosition = source is null ? null : Log[^1];
     }
 
+    // The high bits of the sequence number are the term.
+    public override void WriteMarker(long term) =>
+        Append(Log[^1].Term < term ? NewTransaction(row: 0) with { Number = term << 36, Term = term } : NewTransaction(row: 0));
+
     protected override bool Wants(Entry entry) => true;
 
     protected override bool Fits(Entry entry) => !HasApplied(entry);
 
     protected override Entry NewTransaction(long row) =>
-        new(Number, Log[^1].Number + 1, row, Process.Clock.GetUtcNow());
+        new(Number, Log[^1].Number + 1, row, Process.Clock.GetUtcNow(), Log[^1].Term);
 
     protected override void Append(Entry entry)
     {
@@ -110,11 +114,14 @@ internal sealed class MariaDbServer(World world, Host host, Setup setup) : Binlo
         }
     }
 
-    // Replication starts with the server, so its relay log is as good as deleted.
+    // Where replication starts with the server, its relay log is as good as deleted.
     protected override void OnExit()
     {
         base.OnExit();
         _queued.Clear();
-        DiscardRelayLog();
+        if (!StartsInert)
+        {
+            DiscardRelayLog();
+        }
     }
 }

@@ -10,6 +10,9 @@ internal sealed record StandbySignal(string? Order = null, bool StoppedPrimary =
 /// <summary>PostgreSQL 15 without an archive and without slots, but with enough WAL for every standby.</summary>
 internal sealed class PostgreSqlServer(World world, Host host, Setup setup) : WalServer(world, host, setup)
 {
+    /// <summary>A standby name that no server has.</summary>
+    public const string Nobody = "ham4db_nobody";
+
     private bool _wasRefused;
 
     public override int Port => 5432;
@@ -41,12 +44,23 @@ internal sealed class PostgreSqlServer(World world, Host host, Setup setup) : Wa
                 && standby.WantedSource == this
             );
 
+    /// <summary>The length of its log when its agent last opened it; null since it was sealed. The agent stores that.</summary>
+    public int? OpenedAt { get; set; }
+
+    /// <summary>The process to which its agent has given the settings of a primary.</summary>
+    public SimProcess? LeadingProcess { get; set; }
+
+    /// <summary>Its start hook has let it start as a primary, after an orderly shutdown.</summary>
+    public bool IsResuming { get; set; }
+
     // wal_retrieve_retry_interval.
     public override TimeSpan ConnectRetry => TimeSpan.FromSeconds(5);
 
     /// <summary>Changes primary_conninfo and reloads, which restarts the receiver.</summary>
-    public void SetSource(string? address, bool isStopped)
+    /// <param name="agentLink">The name of a link that ends with this process; null for one in postgresql.auto.conf.</param>
+    public void SetSource(string? address, bool isStopped, string? agentLink = null)
     {
+        AgentLink = agentLink;
         SourceHost = address;
         IsReceiverStopped = isStopped;
         _wasRefused = false;
@@ -65,7 +79,7 @@ internal sealed class PostgreSqlServer(World world, Host host, Setup setup) : Wa
 
     public override Backup TakeBackup()
     {
-        var (backup, signal, source, isStopped) = (base.TakeBackup(), Signal, SourceHost, IsReceiverStopped);
+        var (backup, signal, source, isStopped) = (base.TakeBackup(), Signal, AgentLink is null ? SourceHost : null, IsReceiverStopped);
 
         return backup with
         {
@@ -99,6 +113,11 @@ internal sealed class PostgreSqlServer(World world, Host host, Setup setup) : Wa
 
     protected override void OnStarting()
     {
+        if (StartsInert)
+        {
+            StartInert();
+        }
+
         IsStandby = Signal is not null;
         HasShutdownCheckpoint = false;
         LastPrimaryStart = IsStandby ? LastPrimaryStart : Log.Count;
@@ -116,5 +135,15 @@ internal sealed class PostgreSqlServer(World world, Host host, Setup setup) : Wa
         Signal = null;
         WrittenTimeline = Log[^1].Origin + 1;
         WriteRecord();
+    }
+
+    private void StartInert()
+    {
+        IsResuming = HasShutdownCheckpoint && Log.Count >= OpenedAt;
+        OpenedAt = null;
+        Signal = IsResuming ? null : new();
+        SetStandbyNames(Nobody);
+        SetDefaultReadOnly(true);
+        SetSource(AgentLink is null ? SourceHost : null, IsReceiverStopped && AgentLink is null);
     }
 }

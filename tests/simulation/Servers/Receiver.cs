@@ -122,7 +122,7 @@ internal sealed class Receiver(Server server)
             World.Tell($"  {server} replicates from {source}");
             World.Network.Send(server.Host, link.SourceProcess, () => source.Senders.Begin(link));
         }
-        else if (reply.Failure is null)
+        else if (reply.Failure is null && source.Admits(server))
         {
             server.OnRefused();
         }

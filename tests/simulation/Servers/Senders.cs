@@ -17,7 +17,7 @@ internal sealed class Senders(Server server)
 
     public Link? Admit(Server replica)
     {
-        if (server.FindStreamStart(replica) is not { } start)
+        if (!server.Admits(replica) || server.FindStreamStart(replica) is not { } start)
         {
             return null;
         }

@@ -70,6 +70,20 @@ internal abstract class Server : IListener
     /// <summary>Counts the processes that have ended.</summary>
     public int Exits { get; private set; }
 
+    /// <summary>Its agent has set it up to start without a role, for elections.</summary>
+    public bool StartsInert { get; set; }
+
+    /// <summary>Its agent has stopped it, and has noted on its disk that it must start it again.</summary>
+    public bool IsOwedStart { get; set; }
+
+    /// <summary>The name under which its agent has set up its link; null if someone else has.</summary>
+    public string? AgentLink { get; set; }
+
+    /// <summary>The term whose followers this process admits; null for none.</summary>
+    public long? LedTerm { get; set; }
+
+    public virtual string LinkName => AgentLink ?? Host.Name;
+
     /// <summary>A fault keeps it down, whoever tries to start it.</summary>
     public int StartBlockers { get; set; }
 
@@ -175,6 +189,9 @@ internal abstract class Server : IListener
         Settle();
     }
 
+    /// <summary>Logs a term's marker, which is a transaction without a row.</summary>
+    public virtual void WriteMarker(long term) => Append(NewTransaction(row: 0) with { Term = term });
+
     /// <summary>Ends the clients without a response.</summary>
     public virtual int DisconnectClients()
     {
@@ -212,6 +229,9 @@ internal abstract class Server : IListener
     public abstract void OnRefused();
 
     public virtual void OnConnected(Link link) { }
+
+    /// <summary>Whether a replica's login is accepted.</summary>
+    public virtual bool Admits(Server replica) => true;
 
     /// <summary>A replica has connected to this server.</summary>
     public virtual void OnAdmitted(Link link) { }
@@ -318,6 +338,7 @@ internal abstract class Server : IListener
         HasCrashed = Phase != ServerPhase.Stopping;
         Phase = ServerPhase.Down;
         Exits++;
+ LedTerm = null;
         ShuttingDown = null;
         Waiting.Clear();
         Receiver.Disconnect();

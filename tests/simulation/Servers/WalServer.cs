@@ -63,7 +63,9 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
     public static int CountAt(ulong position) =>
         (int)((Math.Max(position, FirstPosition) - FirstPosition) / RecordSize);
 
-    public bool WaitsFor(Server standby) => _waitedFor.Includes(standby.Host.Name);
+    public bool WaitsFor(Server standby) => _waitedFor.Includes(standby.LinkName);
+
+ public bool WaitsFor(Link link) => _waitedFor.Includes(link.Name);
 
     /// <summary>The number of leading records that two servers share.</summary>
     public int CountShared(IReadOnlyList<Entry> other) =>
@@ -99,7 +101,7 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
     }
 
     /// <summary>Writes a record that commits no row.</summary>
-    public void WriteRecord() => Append(new Entry(WrittenTimeline, Log[^1].Number, Row: 0, Process.Clock.GetUtcNow()));
+    public void WriteRecord() => Append(new Entry(WrittenTimeline, Log[^1].Number, Row: 0, Process.Clock.GetUtcNow(), Log[^1].Term));
 
     /// <summary>Requests the promotion, which first replays the rest of the log.</summary>
     public void Promote()
@@ -165,11 +167,11 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
     }
 
     protected override Entry NewTransaction(long row) =>
-        new(WrittenTimeline, Log[^1].Number + 1, row, Process.Clock.GetUtcNow());
+        new(WrittenTimeline, Log[^1].Number + 1, row, Process.Clock.GetUtcNow(), Log[^1].Term);
 
     protected override bool IsSafe(Commit commit) =>
         RequiredStandbys == 0
-        || Senders.Links.Count(link => link.Acknowledged >= commit.End && WaitsFor(link.Replica)) >= RequiredStandbys;
+        || Senders.Links.Count(link => link.Acknowledged >= commit.End && WaitsFor(link)) >= RequiredStandbys;
 
     protected override void OnStarted()
     {

@@ -178,8 +178,8 @@ public sealed class ReplicaAttachment(
     {
         var key = server.Key;
         var isAttached = isPointed && Replicates(server);
-        // An openGauss standby finds its source automatically.
-        if (key.Engine == DatabaseEngine.OpenGauss || (isAttached && key.Engine == DatabaseEngine.PostgreSql))
+        // An openGauss standby finds its source automatically, and so does a member whose agent votes.
+        if (key.Engine == DatabaseEngine.OpenGauss || topology.Members.GetValueOrDefault(key) is { IsUnderElections: true } || (isAttached && key.Engine == DatabaseEngine.PostgreSql))
         {
             return;
         }
@@ -212,7 +212,7 @@ public sealed class ReplicaAttachment(
             || list.Count == 0
             || name.Length == 0
             || list.Includes(name)
-            || ManagedStandbyNames.AreUsedBy(primary)
+            || ManagedStandbyNames.AreUsedBy(primary) || primary.IsUnderElections
             || !others.All(replica => list.Includes(replica.Snapshot.SemiSync.StandbyName))
         )
         {
@@ -331,7 +331,7 @@ public sealed class ReplicaAttachment(
             // A new server is no member yet, and the placement applies to it all the same.
             var member = topology.Members.GetValueOrDefault(server.Key)
                 ?? new ClusterMember { Snapshot = server, Placement = topology.Desired.Placement };
-            var placed = member.FindReplicaSide(topology.Primary!);
+            var placed = topology.Primary!.IsUnderElections ? false : member.FindReplicaSide(topology.Primary);
             await session.SetSemiSyncReplicaAsync(
                 placed ?? (acknowledges || server.SemiSync.ReplicaEnabled),
                 cancellationToken

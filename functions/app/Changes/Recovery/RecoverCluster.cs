@@ -1,5 +1,6 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Decisions;
+using Ham4Db.Functions.Events;
 
 namespace Ham4Db.Functions.Changes;
 
@@ -67,6 +68,12 @@ public static class RecoverCluster
             }
         }
 
+        if (opened.HoldsElections && input.Request.Kind is RecoveryKind.DeadPrimary or RecoveryKind.ReadOnlyPrimary)
+        {
+            var (result, _) = opened.RunsPreHooks ? await run.StepAsync<HookReport>(DurableNames.RunPreHooks, input) : (StepResult.Done, null);
+            return result.IsDone ? await run.ElectAsync(input, outcome) : outcome.With(result.Reason);
+        }
+
         return input.Request.Kind == RecoveryKind.DeadPrimary
             ? await new FailoverFlow(run, input, outcome).RunAsync(opened.SoFar)
             : await RepairAsync(run, input, outcome, opened);
@@ -107,6 +114,11 @@ public static class RecoverCluster
         }
 
         outcome = outcome with { Plan = step.Plan };
+        if (opened.HoldsElections)
+        {
+            return await run.ElectAsync(step, outcome);
+        }
+
         var (switched, promotion) = await run.StepAsync<PromotionResult>(DurableNames.SwitchPrimary, step);
         if (!switched.IsDone)
         {

@@ -64,6 +64,13 @@ internal sealed class RecoveryRun(TaskOrchestrationContext context, ClusterCalls
         return outcome with { Errors = [.. outcome.Errors.Union(failures)] };
     }
 
+    /// <summary>Lets the agents elect a primary. If the activity fails, the monitor finishes whatever it has begun.</summary>
+    public async Task<RecoveryOutcome> ElectAsync(RecoveryStepInput input, RecoveryOutcome outcome)
+    {
+        var (result, elected) = await StepAsync<RecoveryOutcome>(DurableNames.ElectPrimary, input);
+        return elected ?? outcome.With(result.Reason);
+    }
+
     /// <summary>Records the plan and demotes the old primary, which is from now on fenced wherever it appears.</summary>
     public async Task<StepResult> DemoteAsync(RecoveryStepInput input, PreparedRecovery prepared)
     {

@@ -62,7 +62,7 @@ public sealed partial class ClusterEntity
     // Without the store, the other managers take a free lock for an abandoned change until the agents show its end.
     private async Task TellAgentsAsync(ClusterState state)
     {
-        if (store.DetachedSince is null || state.Term is not { IsProtected: true })
+        if (store.DetachedSince is null || state.Term is not { IsProtected: true, Election: null })
         {
             return;
         }

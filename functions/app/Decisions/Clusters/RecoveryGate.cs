@@ -201,6 +201,9 @@ public static class RecoveryGate
     private static bool HoldsBack(RecentRecovery earlier, RecoveryRequest request) =>
         request.Kind switch
         {
+            // No primary can accept writes without it, so a backoff would only lengthen the outage.
+            _ when request.HasTermEnded => false,
+
             // One that was given up because the primary was back said nothing of what it came back with.
             RecoveryKind.DeadPrimary
                 when request.Code == AnalysisCode.OutdatedPrimary

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Ham4Db.Core.Planning;
 
 namespace Ham4Db.Functions.Decisions;
@@ -26,6 +27,10 @@ public sealed record OpenRecoveryResult(bool IsAccepted, long Epoch, string Reas
 
     /// <summary>How far it had come under another manager; null where it begins, or had changed nothing but receivers and fences.</summary>
     public RecoverySoFar? SoFar { get; init; }
+
+    /// <summary>The agents elect the primary.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HoldsElections { get; init; }
 }
 
 /// <summary>Tells the cluster's entity that the old primary loses its role now.</summary>

@@ -35,6 +35,9 @@ public sealed class TermExchange(
     /// </summary>
     public IReadOnlyList<InstanceKey> Undiscovered { get; private set; } = [];
 
+    /// <summary>Whether a majority of the agents has shown that the store is not behind them.</summary>
+    public bool IsLearned => _isLearned;
+
     private List<InstanceKey> Members => [.. cluster.Instances.Keys.Order()];
 
     private bool HasAgents =>

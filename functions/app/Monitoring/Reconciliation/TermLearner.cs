@@ -43,7 +43,7 @@ internal static class TermLearner
     public static IEnumerable<ClusterMember> FindStrays(ClusterState state, ClusterTopology topology)
     {
         if (
-            state is not { ActiveOperation: null, Term: { IsProtected: true } term }
+            state is not { ActiveOperation: null, Term: { IsProtected: true, Election: null } term }
             || topology.Primary?.Key != term.Key
         )
         {

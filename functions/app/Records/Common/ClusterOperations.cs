@@ -23,12 +23,14 @@ public static class ClusterOperations
     public const string CloseOperation = "CloseOperation";
     public const string CloseRecovery = "CloseRecovery";
     public const string ConfirmFence = "ConfirmFence";
+    public const string FollowElection = "FollowElection";
     public const string ForgetDemoted = "ForgetDemoted";
     public const string Detect = "Detect";
     public const string EndDowntime = "EndDowntime";
     public const string EndMaintenance = "EndMaintenance";
     public const string Expire = "Expire";
     public const string MoveInstance = "MoveInstance";
+    public const string NoteMisfit = "NoteMisfit";
     public const string OpenOperation = "OpenOperation";
     public const string OpenRebuild = "OpenRebuild";
     public const string OpenRecovery = "OpenRecovery";
@@ -40,6 +42,7 @@ public static class ClusterOperations
     public const string ReturnRole = "ReturnRole";
     public const string SetAlias = "SetAlias";
     public const string SetDesiredState = "SetDesiredState";
+    public const string SetElections = "SetElections";
     public const string SetRecoveriesDisabled = "SetRecoveriesDisabled";
     public const string SettleLost = "SettleLost";
     public const string UpdateRebuild = "UpdateRebuild";

@@ -10,6 +10,7 @@ public static class DurableNames
     public const string ClusterEntity = "ClusterEntity";
     public const string Decide = "Decide";
     public const string DiscoverLater = "DiscoverLater";
+    public const string ElectPrimary = "ElectPrimary";
     public const string ExecuteOperation = "ExecuteOperation";
     public const string ExecuteRepair = "ExecuteRepair";
     public const string OperateCluster = "OperateCluster";

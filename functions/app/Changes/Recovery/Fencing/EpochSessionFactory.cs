@@ -104,7 +104,7 @@ public sealed class EpochSessionFactory(
     // A local copy of the store never shows another manager's epoch, so a manager that has paused must ask the agents.
     private async Task<bool> IsOvertakenAsync(string clusterId, ClusterState state) =>
         store.DetachedSince is not null
-        && state.Term is { IsProtected: true }
+        && state.Term is { IsProtected: true, Election: null }
         && await terms.ReadEpochAsync(clusterId, state, FailoverTimeouts.LockConfirmationAge) > state.Epoch;
 
     private Func<CancellationToken, Task<ClusterState>> While(string clusterId, Func<ClusterState, string?> whyNot) =>

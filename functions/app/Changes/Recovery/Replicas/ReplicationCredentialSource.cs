@@ -15,10 +15,13 @@ public sealed class ReplicationCredentialSource(EngineRegistry engines, Ham4DbOp
             .FirstOrDefault()
             ?.Key;
 
+    /// <summary>The account that the setup has created or the configuration names; null for none.</summary>
+    public ReplicationCredentials? FindConfigured(ClusterTopology topology) => options.Stored.ReplicationOf(topology) ?? Configured(topology);
+
     /// <summary>The configured account, else what a replica of the cluster can tell; null when there is none.</summary>
     public async Task<ReplicationCredentials?> FindAsync(ClusterTopology topology, CancellationToken cancellationToken)
     {
-        if ((options.Stored.ReplicationOf(topology) ?? Configured(topology)) is { } configured)
+        if (FindConfigured(topology) is { } configured)
         {
             return configured;
         }

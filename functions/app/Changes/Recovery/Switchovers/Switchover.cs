@@ -21,15 +21,16 @@ internal sealed record Switchover(
 
     public RecoveryPlan Plan => Input.Plan!;
 
-    /// <summary>A plan that an earlier release stored has no terms.</summary>
-    public TimeSpan Budget =>
-        TimeSpan.FromMilliseconds(Plan.Switchover?.BudgetMilliseconds ?? Ham4DbOptions.DefaultSwitchoverBudget);
+    public TimeSpan Budget => BudgetOf(Plan);
 
     public bool ShutsDown => Plan.Switchover is { ShutsDown: true };
 
     public SetBackOrder Order => OrderOf(Input);
 
     /// <summary>On whose behalf the old primary's agent acts.</summary>
+    /// <summary>A plan that an earlier release stored has no terms.</summary>
+    public static TimeSpan BudgetOf(RecoveryPlan plan) => TimeSpan.FromMilliseconds(plan.Switchover?.BudgetMilliseconds ?? Ham4DbOptions.DefaultSwitchoverBudget);
+
     public static SetBackOrder OrderOf(RecoveryStepInput input) =>
         new(
             input.Ticket.Uid,

@@ -36,7 +36,25 @@ public sealed class SwitchoverCatchUp(
 
     /// <summary>Returns when the write stop can be expected to fit into its budget.</summary>
     /// <exception cref="InstanceOperationException">It cannot.</exception>
-    internal async Task RunAsync(Switchover switchover, EpochSession old, CancellationToken cancellationToken)
+    internal Task RunAsync(Switchover switchover, EpochSession old, CancellationToken cancellationToken) =>
+        WhileWritingAsync(old, waiting => WaitAsync(switchover, old.Session, waiting), cancellationToken);
+
+    /// <summary>The same where the agents elect the primary, and move the replicas themselves.</summary>
+    /// <exception cref="InstanceOperationException">The write stop would not fit into its budget.</exception>
+    internal Task BeforeElectionAsync(RecoveryPlan plan, EpochSession old, IUncheckedSession candidate, CancellationToken cancellationToken) =>
+        WhileWritingAsync(
+            old,
+            async waiting =>
+            {
+                await engines.For(old.Key).PingAsync(candidate.Key, FailoverTimeouts.Probe, waiting);
+                await DrainAsync(old.Session, Switchover.BudgetOf(plan), waiting);
+                await CatchUpAsync(plan, candidate, old.Session, waiting);
+                await EnsureNoHarmAsync(plan, old.Session, waiting);
+            },
+            cancellationToken
+        );
+
+    private async Task WhileWritingAsync(EpochSession old, Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
     {
         var state = await old.EnsureInChargeAsync(cancellationToken);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -45,7 +63,7 @@ public sealed class SwitchoverCatchUp(
             : Task.CompletedTask;
         try
         {
-            await WaitAsync(switchover, old.Session, waiting.Token);
+            await wait(waiting.Token);
             waiting.Token.ThrowIfCancellationRequested();
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -91,8 +109,9 @@ public sealed class SwitchoverCatchUp(
         var probed = await engines.For(old.Key).ProbeAsync(old.Key, ProbeTimeouts.Patient, cancellationToken);
         if (probed.Succeeded)
         {
-            await CatchUpAsync(switchover, old, cancellationToken);
-            await switchover.Siblings.MoveAheadAsync(() => CatchUpAsync(switchover, old, cancellationToken));
+            Task Catch() => CatchUpAsync(switchover.Plan, switchover.Candidate.Session, old, cancellationToken);
+            await Catch();
+            await switchover.Siblings.MoveAheadAsync(Catch);
         }
         else if (await IsOutOfSpaceAsync(old.Key, cancellationToken))
         {
@@ -106,15 +125,20 @@ public sealed class SwitchoverCatchUp(
             await staying.EnsureBeforeWriteStopAsync(cancellationToken);
         }
 
-        // A backup or a long write may have begun since the preflight: a webhook's approval can take minutes.
-        var locked = await access.CheckCommitLockAsync(switchover.Candidate.Key, cancellationToken);
+        await EnsureNoHarmAsync(switchover.Plan, old, cancellationToken);
+    }
+
+    // A backup or a long write may have begun since the preflight: a webhook's approval can take minutes.
+    private async Task EnsureNoHarmAsync(RecoveryPlan plan, IUncheckedSession old, CancellationToken cancellationToken)
+    {
+        var locked = await access.CheckCommitLockAsync(plan.Candidate!.Value, cancellationToken);
         if (locked is not null)
         {
             throw new InstanceOperationException($"{locked.Description} Writes were not stopped.");
         }
 
         var activity = await old.ReadActivityAsync(cancellationToken);
-        var lines = activity is null ? [] : ActivityRules.OfPrimary(old.Key, activity, switchover.Budget);
+        var lines = activity is null ? [] : ActivityRules.OfPrimary(old.Key, activity, Switchover.BudgetOf(plan));
         if (lines.FirstOrDefault(line => line.Status == CheckStatus.Fail) is { } harm)
         {
             throw new InstanceOperationException($"{harm.Description} Writes were not stopped.");
@@ -155,9 +179,7 @@ public sealed class SwitchoverCatchUp(
     }
 
     // Each round takes as long as the candidate is behind, which is what the write stop will have to wait.
-    private async Task CatchUpAsync(Switchover switchover, IUncheckedSession old, CancellationToken cancellationToken)
-    {
-        var candidate = switchover.Candidate.Session;
+    private async Task CatchUpAsync(RecoveryPlan plan, IUncheckedSession candidate, IUncheckedSession old, CancellationToken cancellationToken) {
         var limit = TimeSpan.FromSeconds(options.ReasonableMaintenanceReplicationLagSeconds);
         var started = time.GetTimestamp();
         for (var left = limit; left > TimeSpan.Zero; left = limit - time.GetElapsedTime(started))
@@ -166,11 +188,11 @@ public sealed class SwitchoverCatchUp(
             var round = time.GetTimestamp();
             var isReached = await ApplierWait.ForSwitchoverAsync(
                 candidate,
-                within => ReachesAsync(candidate, snapshot, switchover.Plan, within, cancellationToken),
+                within => ReachesAsync(candidate, snapshot, plan, within, cancellationToken),
                 left,
                 cancellationToken
             );
-            if (isReached && time.GetElapsedTime(round) < switchover.Budget / 3)
+            if (isReached && time.GetElapsedTime(round) < Switchover.BudgetOf(plan) / 3)
             {
                 return;
             }

@@ -107,6 +107,10 @@ internal static class RecoveryTransitions
     )
     {
         var plan = begin.Plan;
+        if (state.HoldsElections())
+        {
+            return state with { ActiveRecovery = state.ActiveRecovery! with { Plan = plan } };
+        }
 
         // A repeated request finds the promotion done, and must not replace what is known about its old primary.
         var earlier = state.Demoted.FirstOrDefault(d =>
@@ -171,7 +175,7 @@ internal static class RecoveryTransitions
         DateTimeOffset now
     )
     {
-        state = SiteTransitions.DemoteLostSite(state, outcome);
+        state = outcome.Elected is { } elected ? ElectionTransitions.Follow(state, elected, now) : SiteTransitions.DemoteLostSite(state, outcome);
         var active = state.ActiveRecovery!;
         var closed = active with
         {
@@ -204,9 +208,7 @@ internal static class RecoveryTransitions
                     ? alias
                     : state.FormerAlias,
             Term = TermAfter(state, closed, now),
-            Desired =
-                closed.Kind.ChangesPrimary() && closed.Successor is not null
-                    ? state.Desired.AfterPromotion().WithDemoted(closed.Failed)
+            Desired = closed.Kind.ChangesPrimary() && closed.Successor is not null && !state.HoldsElections() ? state.Desired.AfterPromotion().WithDemoted(closed.Failed)
                     : state.Desired,
             Announced = outcome.IsSuccessful
                 ? [.. state.Announced.Where(d => d.Instance != closed.Failed)]
@@ -215,10 +217,7 @@ internal static class RecoveryTransitions
                 outcome.IsSuccessful && closed.Kind.ChangesPrimary()
                     ? LostInstances.After(state, outcome, options, now)
                     : state.Downtimes,
-            Demoted =
-                outcome.IsSuccessful || outcome.StaysDemoted
-                    ?
-                    [
+            Demoted = state.HoldsElections() ? state.Demoted : outcome.IsSuccessful || outcome.StaysDemoted ? [
                         .. state.Demoted.Select(d =>
                             d.RecoveryUid == active.Uid
                                 ? d with
@@ -306,7 +305,7 @@ internal static class RecoveryTransitions
 
     private static Term? TermAfter(ClusterState state, RecoveryRecord closed, DateTimeOffset now)
     {
-        if (closed.Successor is not { } successor)
+        if (closed.Successor is not { } successor || state.HoldsElections())
         {
             return state.Term;
         }

@@ -31,7 +31,7 @@ internal static class UnfinishedTransitions
         DateTimeOffset now
     )
     {
-        if (!recovery.Kind.ChangesPrimary())
+        if (!recovery.Kind.ChangesPrimary() || closed.HoldsElections())
         {
             return closed;
         }
@@ -73,8 +73,7 @@ internal static class UnfinishedTransitions
     public static ClusterState AfterAbandon(ClusterState closed, RecoveryRecord recovery, DateTimeOffset now)
     {
         if (
-            !recovery.Kind.ChangesPrimary()
-            || closed.Work is not { Request: { } request } work
+            !recovery.Kind.ChangesPrimary() || closed.HoldsElections() || closed.Work is not { Request: { } request } work
             || work.Uid != recovery.Uid
         )
         {

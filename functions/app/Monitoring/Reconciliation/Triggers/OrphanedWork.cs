@@ -90,7 +90,7 @@ public sealed class OrphanedWork(
     internal static bool MayReturnRole(ClusterState state, ClusterTopology topology)
     {
         if (
-            state is not { ActiveRecovery: null, LastRecovery: { IsAbandoned: true, EndedAt: { } end } left }
+            state is not { ActiveRecovery: null, LastRecovery: { IsAbandoned: true, EndedAt: { } end } left } || state.HoldsElections()
             || topology.Primary is not { IsDemoted: true } primary
         )
         {

@@ -33,6 +33,10 @@ public sealed record ClusterRecord : StoredRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PauseNotice? Pause { get; init; }
 
+    /// <summary>What keeps its agents from electing or opening a primary; null for nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ElectionWait { get; init; }
+
     /// <summary>What the analysis says of its instances.</summary>
     public IReadOnlyList<Finding> Findings { get; init; } = [];
 

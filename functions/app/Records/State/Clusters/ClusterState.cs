@@ -98,6 +98,9 @@ public sealed record ClusterState : StoredRecord
     /// <summary>The running rebuilds and the latest ones that have ended, newest first.</summary>
     public IReadOnlyList<RebuildRecord> Rebuilds { get; init; } = [];
 
+    /// <summary>Whether the agents elect the primary.</summary>
+    public bool HoldsElections() => Term?.Election is not null;
+
     /// <summary>The change of the primary that is still in doubt; null if the role has been decided since.</summary>
     public UnsettledRecovery? FindUnsettled() =>
         Unsettled is { Recovery: var recovery }

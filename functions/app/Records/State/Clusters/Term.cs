@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Ham4Db.Functions.Records;
 
 /// <summary>
@@ -31,6 +33,10 @@ public sealed record Term(InstanceKey Key, DateTimeOffset At) : StoredRecord
 
     /// <summary>The epoch of the latest <c>ham4db resume --from</c>, which later terms keep; 0 if there has been none.</summary>
     public long DataEpoch { get; init; }
+
+    /// <summary>The agents' elections; null if the managers change the primary themselves.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StoredElection? Election { get; init; }
 
     /// <summary>Whether what a manager remembers of a member is about data that an operator has replaced since.</summary>
     public bool Voids(ClusterMember member) => member.ProbedAfterEpoch < DataEpoch;

@@ -195,5 +195,5 @@ public static class TermCopy
         };
 
     private static RecoveryRecord? FindChange(ClusterState state) =>
-        state.ActiveRecovery is { } active && active.Kind.ChangesPrimary() ? active : null;
+        state.ActiveRecovery is { } active && active.Kind.ChangesPrimary() && !state.HoldsElections() ? active : null;
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Ham4Db.Core.Planning;
 
 namespace Ham4Db.Functions.Records;
@@ -37,6 +38,10 @@ public sealed record RecoveryOutcome
 
     /// <summary>PostgreSQL: the successor had replayed the commit of no transaction from this ID on; null if unknown.</summary>
     public long? PromotedAtXid { get; init; }
+
+    /// <summary>The term that the agents have elected; null if they have elected none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ElectedTerm? Elected { get; init; }
 
     /// <summary>Whether it did what it was for.</summary>
     public bool IsSuccessful => Successor is not null;

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
@@ -123,6 +124,14 @@ public sealed record RecoveryRequest : StoredRecord
 
     /// <summary>The operator asked for a recovery without hooks, as <c>recover-lite</c> does.</summary>
     public bool SkipsHooks { get; init; }
+
+    /// <summary>The agents' term that the recovery is to end; null for their current one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? EndsTerm { get; init; }
+
+    /// <summary>That term can never commit again, so the recovery stops no working primary.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasTermEnded { get; init; }
 
     /// <summary>The standby site to which an operator moves the primary; null keeps it at its own.</summary>
     public string? Site { get; init; }

@@ -1,0 +1,222 @@
+using System.Text.Json;
+using Google.Protobuf;
+using Grpc.Core;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Fencing;
+using Ham4Db.Agent.Hosting;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Protocol;
+using Ham4Db.Election;
+using Ham4Db.Election.Agents;
+
+namespace Ham4Db.Agent.Elections;
+
+/// <summary>Runs the agent's <see cref="Voter"/>, and hands it the managers' requests.</summary>
+internal sealed class VoterHost(
+    VoterFile file,
+    PauseFile pause,
+    WriteLease lease,
+    TimeProvider time,
+    Random random,
+    ILogger logger,
+    IElectedServer? server = null
+) : BackgroundService
+{
+    private static readonly TimeSpan BusyTick = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan IdleTick = TimeSpan.FromMilliseconds(500);
+
+    // A manager that reaches the agent renews the lease within this time, unless it is replacing the server.
+    private static readonly TimeSpan LongestSuspension = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+    private TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Voter? _voter;
+    private string? _problem;
+    private (long Since, long Latest)? _askedWhileSuspended;
+
+    /// <exception cref="RpcException">The request cannot be read, or has failed.</exception>
+    public async Task<BallotAnswer> VoteAsync(Ballot ballot)
+    {
+        if (server is null)
+        {
+            throw new RpcException(new Status(StatusCode.Unimplemented, "This engine holds no elections."));
+        }
+
+        var request = Parse(ballot);
+        try
+        {
+            Meet(ballot);
+            var voter = FindVoter()!;
+            await LeaveIfPausedAsync(voter);
+            await EndSuspensionAsync(voter);
+            var report = request.Kind == VoteKind.Enroll && pause.IsActive ? null : await request.SendToAsync(voter);
+            if (report is null)
+            {
+                return new();
+            }
+
+            var problem = report.IsEnrolled ? _problem : await server.WhyNotEnrollAsync();
+            var json = JsonSerializer.SerializeToUtf8Bytes(report with { Problem = problem }, ElectionJson.Default.Report);
+            return new() { Report = ByteString.CopyFrom(json) };
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            Report(exception.Message);
+            throw new RpcException(new Status(StatusCode.Unavailable, exception.Message));
+        }
+        finally
+        {
+            if (request.Kind != VoteKind.Look)
+            {
+                Wake();
+            }
+        }
+    }
+
+    /// <summary>Runs an action that replaces the server's data, unless the cluster needs that data.</summary>
+    /// <exception cref="ActionFailedException">It does.</exception>
+    public async Task ReplaceDataAsync(Func<Task> replace)
+    {
+        if (FindVoter() is not { } voter)
+        {
+            await replace();
+        }
+        else if (!await voter.TryReplaceDataAsync(replace))
+        {
+            throw new ActionFailedException("An election needs this server's data. Nothing was changed.");
+        }
+
+        Wake();
+    }
+
+    /// <summary>Gives the server back to its operator if the cluster is paused.</summary>
+    public Task LeaveIfPausedAsync() => FindVoter() is { } voter ? LeaveIfPausedAsync(voter) : Task.CompletedTask;
+
+    public override void Dispose()
+    {
+        _voter?.Dispose();
+        base.Dispose();
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (server is not null)
+        {
+            var news = Volatile.Read(ref _news).Task;
+            var isNeeded = file.Stored?.State is { IsEnrolled: true } or { OwesSettings: true };
+            var pace = isNeeded ? await StepAsync(FindVoter()!) : Timeout.InfiniteTimeSpan;
+            using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
+            await await Task.WhenAny(news, Task.Delay(pace, time, waiting.Token));
+#pragma warning disable MA0042 // CancelAsync would continue on another thread, which the simulator cannot order.
+            waiting.Cancel();
+#pragma warning restore MA0042
+        }
+    }
+
+    private static VoteRequest Parse(Ballot ballot)
+    {
+        try
+        {
+            return ballot.Member.Length > 0
+                ? JsonSerializer.Deserialize(ballot.Request.Span, ElectionJson.Default.VoteRequest) ?? throw new JsonException("It is empty.")
+                : throw new JsonException("It names no member.");
+        }
+        catch (JsonException exception)
+        {
+            throw new RpcException(new Status(StatusCode.InvalidArgument, $"The ballot cannot be read: {exception.Message}"));
+        }
+    }
+
+    private async Task<TimeSpan> StepAsync(Voter voter)
+    {
+        try
+        {
+            await LeaveIfPausedAsync(voter);
+            var isBusy = await voter.WorkAsync();
+            _problem = null;
+            return isBusy ? BusyTick : IdleTick;
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            // No failure may end the loop, because nothing else makes the server replicate or accept writes.
+            Report(exception.Message);
+            return IdleTick;
+        }
+    }
+
+    private Task LeaveIfPausedAsync(Voter voter) =>
+        pause.IsActive && file.Stored is { State: { IsEnrolled: true } state }
+            ? voter.WithdrawAsync(state.Charter.Number)
+            : Task.CompletedTask;
+
+    // A suspended server shows no log, and an election may be waiting for exactly that log.
+    private async Task EndSuspensionAsync(Voter voter)
+    {
+        var now = time.GetTimestamp();
+        var since = _askedWhileSuspended is var (first, latest) && time.GetElapsedTime(latest) < LongestSuspension ? first : now;
+        _askedWhileSuspended = file.IsEnrolled && lease.State.IsSuspended ? (since, now) : null;
+        if (_askedWhileSuspended is not null && time.GetElapsedTime(since) >= LongestSuspension)
+        {
+            _askedWhileSuspended = null;
+            await voter.StepDownAsync();
+        }
+    }
+
+    private void Meet(Ballot ballot)
+    {
+        var link = ballot.Link is { } sent ? new StoredLink(sent.User, sent.Password, sent.Tls.ToDictionary()) : null;
+        lock (_lock)
+        {
+            // Under elections, another name means another address of the same server, which must not vote twice.
+            if (file.Stored is { } known && known.Member != ballot.Member)
+            {
+                _voter = known.State.IsEnrolled
+                    ? throw new InvalidOperationException($"This server votes as {known.Member}, and not as {ballot.Member}.")
+                    : null;
+            }
+
+            file.Change(stored => stored is null
+                ? new(StoredVoter.CurrentFormat, ballot.Member, new() { Id = random.GetHexString(16, lowercase: true) }, link)
+                : stored with { Member = ballot.Member, Link = link is null || stored.Link?.IsSameAs(link) == true ? stored.Link : link });
+        }
+    }
+
+    private Voter? FindVoter()
+    {
+        lock (_lock)
+        {
+            return server is null || file.Stored is not { } stored
+                ? null
+                : _voter ??= new(stored.Member, stored.State, StoreAsync, server, time, Guid.Parse(random.GetHexString(32)));
+        }
+    }
+
+    private Task StoreAsync(VoterState state)
+    {
+        var before = file.Stored!.State;
+        file.Change(stored => stored! with { State = state });
+        if (state.IsEnrolled != before.IsEnrolled)
+        {
+            Log.Enrollment(logger, state.IsEnrolled ? "begins" : "ceases");
+        }
+        else if ((state.Promised, state.Duty, state.Acted) != (before.Promised, before.Duty, before.Acted))
+        {
+            Log.Duty(logger, state.Promised, state.Duty, state.Acted);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private void Wake() =>
+        Interlocked.Exchange(ref _news, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+
+    private void Report(string problem)
+    {
+        if (problem != _problem)
+        {
+            Log.ElectionStepFailed(logger, problem);
+        }
+
+        _problem = problem;
+    }
+}

@@ -1,0 +1,137 @@
+namespace Ham4Db.Election.Agents;
+
+// This part links the server to the primary, and keeps what operators have changed about that link.
+public sealed partial class Voter
+{
+    // How long a term's commits may wait for the sake of a relay log or of an operator's route.
+    private static readonly TimeSpan RoutePatience = TimeSpan.FromSeconds(5);
+
+    // A command that has just set up a link still checks that it runs.
+    private static readonly TimeSpan ForeignLinkPatience = TimeSpan.FromSeconds(1);
+
+    private long? _foreignSince;
+    private (long Term, long Since)? _awaited;
+    private long? _misfitTerm;
+    private bool _isReplacing;
+    private (Task Task, CancellationTokenSource Cancellation)? _rebuild;
+
+    // A new link discards the relay log, which may hold one of the two copies of an acknowledged commit.
+    private static bool HasRelayLog(ServerLook look) => look.Retention is not null && look.Backlog is not null;
+
+    private bool NeedsRebuild(ServerLook look) =>
+        _misfitTerm == _state.Promised && _state.Duty == Duty.None && look.Role != ServerRole.Down;
+
+    // A restart starts replication on a plain server too.
+    private async Task NoteRouteAsync(ServerLook look)
+    {
+        var route = _state.Route;
+        if (_state.Duty == Duty.Follow && IsSameProcess(look) && look.Route is { } chosen)
+        {
+            route = _state.RecordOf(_state.Acted) is { } record ? Relative(chosen, record) : chosen;
+        }
+        else if (look.Process is not null && _state.Process is not null && !IsSameProcess(look))
+        {
+            route = new(route.Source);
+        }
+
+        if (route != _state.Route)
+        {
+            await SaveAsync(_state with { Route = route });
+        }
+    }
+
+    private async Task KeepFollowingAsync(TermRecord record, ServerLook look)
+    {
+        _foreignSince = look is { HasForeignLink: true, Role: ServerRole.Following } ? _foreignSince ?? time.GetTimestamp() : null;
+        var mustRelink = _foreignSince is { } since && time.GetElapsedTime(since) >= ForeignLinkPatience;
+
+        // A source other than the primary can pass on what an earlier term never committed.
+        if (mustRelink || (look.Log is { } log && !record.Fits(log)))
+        {
+            await SaveAsync(_state.Stopping());
+            _mustSeal = true;
+        }
+        else if (record.Rules.Find(name) is null)
+        {
+            // A later record may admit it again, so it must not look like the end of the charter.
+            await LeaveAsync(default);
+        }
+    }
+
+    private async Task<bool> JoinAsync(TermRecord record, VoterState asked, SourceLook source)
+    {
+        var look = await ObserveAsync();
+        var isRemoved = record.Rules.Find(name) is null;
+        if (!ReferenceEquals(_state, asked) || (look.Log is null && look.Role != ServerRole.Forked) || (isRemoved && !source.IsOpen))
+        {
+            return false;
+        }
+
+        if (look.Log is not { } log || !record.Fits(log) || log > source.Log || !source.CanBeFollowed)
+        {
+            await (isRemoved ? LeaveAsync(default) : BeginRebuildAsync(record));
+            return false;
+        }
+
+        _awaited = _awaited?.Term == record.Term ? _awaited : (record.Term, time.GetTimestamp());
+        var route = Relative(_state.Route, record);
+        var isAwaited = !source.IsOpen && record.Rules.AcknowledgersOf(record.Primary).Contains(name);
+        var hasDetour = route.Source is not null || !route.Receives;
+        var isPatient = time.GetElapsedTime(_awaited.Value.Since) < RoutePatience;
+        if (isPatient && ((HasRelayLog(look) && !source.IsOpen) || (hasDetour && isAwaited)))
+        {
+            return false;
+        }
+
+        // This primary has every commit that was ever acknowledged, so no debt needs to reach beyond its log.
+        route = isAwaited ? route with { Source = null, Receives = true } : route;
+        await SaveAsync(Beginning(Duty.Follow, record.Term, look) with { Debt = Position.Min(_state.Debt, source.Log), Route = route });
+        await server.FollowAsync(record, route);
+        await SaveAsync(_state with { Process = look.Process });
+        (_awaited, _misfitTerm) = (null, null);
+        return true;
+    }
+
+    private Task BeginRebuildAsync(TermRecord record)
+    {
+        if (server.CanRebuild)
+        {
+            var cancellation = new CancellationTokenSource();
+            _rebuild = (server.RebuildAsync(record, cancellation.Token), cancellation);
+        }
+        else
+        {
+            _misfitTerm = record.Term;
+        }
+
+        return Task.CompletedTask;
+    }
+
+    // A rebuild can take hours, so it runs without the lock. A new term cancels it, because its source may be replaced.
+    private async Task<bool> IsRebuildingAsync()
+    {
+        if (_rebuild is not var (task, cancellation))
+        {
+            return false;
+        }
+
+        if (!task.IsCompleted && !_mustSeal)
+        {
+            return true;
+        }
+
+        _rebuild = null;
+        _mustSeal = true;
+        using (cancellation)
+        {
+#pragma warning disable MA0042 // CancelAsync would continue on another thread, which the simulator cannot order.
+            cancellation.Cancel();
+#pragma warning restore MA0042
+
+            // The server's adapter reports a failure, and the next step starts another rebuild.
+            await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+
+        return false;
+    }
+}

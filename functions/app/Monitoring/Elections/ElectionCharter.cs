@@ -1,0 +1,78 @@
+using Ham4Db.Election.Managers;
+using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Fleet;
+
+namespace Ham4Db.Functions.Monitoring;
+
+/// <summary>Hands a protected cluster over to its agents, and takes it back when it ceases to be protected.</summary>
+public sealed class ElectionCharter(
+    MonitoredCluster cluster,
+    ElectionDriver driver,
+    AgentVoters voters,
+    TermExchange terms,
+    StartThrottle starts,
+    BackgroundTasks background,
+    FleetStore store,
+    Ham4DbOptions options,
+    Random random
+)
+{
+    private static readonly TimeSpan Again = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AfterRefusal = TimeSpan.FromSeconds(30);
+
+    private Task _running = Task.CompletedTask;
+
+    /// <summary>Why the agents of a chosen cluster do not elect its primary; null if they do, or may be about to.</summary>
+    public string? Obstacle { get; private set; }
+
+    /// <summary>Runs after each evaluation, without waiting for the agents.</summary>
+    public void Begin(ClusterTopology topology, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        var state = cluster.State;
+        var isChosen = options.ElectionClusterFilters.Count > 0 && ClusterNames.Of(options, topology).AreChosenBy(options.ElectionClusterFilters);
+        var isWanted = isChosen && state is { Term.IsProtected: true, Desired.Durability: { Acknowledgers: > 0, WhenTooFew: ShortfallPolicy.Block } };
+        Obstacle = isWanted && !state.HoldsElections() ? Obstacle : null;
+
+        // A manager without the shared store may have an outdated desired state.
+        var isCurrent = store.DetachedSince is null && terms.IsLearned && state is { Term: not null, ActiveRecovery: null, ActiveOperation: null };
+        var isDue = state.HoldsElections() ? !isWanted : isWanted && IsWhole(state, topology);
+        if (isCurrent && isDue && _running.IsCompleted && starts.May("charter", Obstacle is null ? Again : AfterRefusal))
+        {
+            _running = isWanted ? BeginAsync(state, topology, client, cancellationToken) : EndAsync(state, topology);
+            background.Observe(_running);
+        }
+    }
+
+    private static bool IsWhole(ClusterState state, ClusterTopology topology) =>
+        state is { Demoted: [], Term.OwedSince: null }
+        && topology.Primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false, HoldsTerm: true } primary
+        && topology.Members.Values.All(member =>
+            member is { IsLastCheckValid: true, IsRebuilding: false } && (member.Key == primary.Key || topology.IsDescendantOf(member.Key, primary.Key)));
+
+    private async Task BeginAsync(ClusterState state, ClusterTopology topology, DurableTaskClient client, CancellationToken cancellationToken)
+    {
+        var rules = ElectionWishes.Of(state, topology).Rules with { Revision = 1 };
+        var seen = await driver.CreatePass(topology).LookAsync(rules);
+        var obstacles = rules.Members.Select(member => seen.Of(member.Name) switch
+        {
+            null => $"The agent of {member.Name} cannot vote: {voters.FindFailure(member.Name) ?? "it does not respond."}",
+            { Problem: { } problem } => $"The agent of {member.Name} cannot vote: {VisibleText.Of(problem)}",
+            { Log: null } => $"The agent of {member.Name} cannot read its server's log.",
+            _ => null,
+        });
+        Obstacle = driver.FindLink(topology) is null ? "The configuration names no replication account." : obstacles.FirstOrDefault(obstacle => obstacle is not null);
+        if (Obstacle is null)
+        {
+            var first = Planner.First(rules, $"{state.Term!.Key}", seen, Guid.Parse(random.NewId()));
+            await cluster.SignalAsync(client, ClusterOperations.SetElections, new SetElections(state.Epoch, StoredElection.Of(first)), cancellationToken);
+        }
+    }
+
+    // The next pass finds the charter ended, and tells the store.
+    private Task<Survey> EndAsync(ClusterState state, ClusterTopology topology)
+    {
+        var intent = ElectionWishes.Of(state, topology);
+        return driver.CreatePass(topology).WithdrawAsync(intent.Rules.Members, intent.First!.Charter.Number);
+    }
+}
