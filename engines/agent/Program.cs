@@ -1,4 +1,5 @@
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Instances;
@@ -14,7 +15,9 @@ if (await HostCommands.TryRunAsync(args) is { } exitCode)
 var check = args is ["--check", ..];
 var afterStop = args is ["--after-stop", ..];
 var atBoot = args is ["--at-boot", ..];
-var rest = check || afterStop || atBoot ? args[1..] : args;
+var beforeStart = args is ["--before-start", ..];
+var beforeStop = args is ["--before-stop", ..];
+var rest = check || afterStop || atBoot || beforeStart || beforeStop ? args[1..] : args;
 if (afterStop && Environment.GetEnvironmentVariable("SERVICE_RESULT") != "watchdog")
 {
     return 0;
@@ -54,6 +57,18 @@ catch (ConfigurationException e)
 if (afterStop)
 {
     return HungAgentFence.Run(options, new(options.Database), Console.Error);
+}
+
+if (beforeStart)
+{
+    PostgreSqlStart.Prepare(options);
+    return 0;
+}
+
+if (beforeStop)
+{
+    await ElectedMySql.BeforeStopAsync(options);
+    return 0;
 }
 
 // A missing device does not keep the agent from starting, because it can fence the server without it.

@@ -11,7 +11,7 @@ public sealed record Member(string Name, string Host, int Port, string Zone = ""
     /// <summary>False if an operator has ruled out that commits wait for it.</summary>
     public bool Acknowledges { get; init; } = true;
 
-    /// <summary>Its address as a <see cref="Agents.Route.Source"/>.</summary>
+    /// <summary>Its address as a <see cref="Agents.ReplicaRoute.Source"/>.</summary>
     public string Address() => $"{Host}:{Port}";
 }
 

@@ -44,6 +44,9 @@ public sealed record TermRecord
     /// <summary>The period that the term belongs to.</summary>
     public Charter Charter { get; init; }
 
+    /// <summary>In a first record, the members that replicate from another replica.</summary>
+    public IReadOnlyList<string> Cascaded { get; init; } = [];
+
     /// <summary>Whether an operator has begun the term without a majority, which voids all earlier ones.</summary>
     public bool IsForced { get; init; }
 

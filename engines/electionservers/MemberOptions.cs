@@ -15,6 +15,15 @@ public sealed record MemberOptions(
     /// <summary>How long a statement or a seal may take, in whole seconds. A server that takes longer to seal is killed.</summary>
     public int TimeoutSeconds { get; init; } = 3;
 
+    /// <summary>Further settings of every link: keys of <c>primary_conninfo</c>, or the TLS options of <c>CHANGE MASTER</c>.</summary>
+    public IReadOnlyDictionary<string, string> LinkOptions { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The replication slot of a PostgreSQL standby; empty for none.</summary>
+    public string Slot { get; init; } = "";
+
+    /// <summary>Whether a MariaDB primary runs scheduled events. Every server starts without them.</summary>
+    public bool RunsEvents { get; init; }
+
     /// <summary>Omits the passwords.</summary>
     public override string ToString() => Name;
 }

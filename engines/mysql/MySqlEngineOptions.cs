@@ -1,5 +1,6 @@
 using System.Net;
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Ports;
 
 namespace Ham4Db.Engines.MySql;
 
@@ -32,6 +33,9 @@ public sealed record MySqlEngineOptions
 
     /// <summary>Gives the address under which replicas are to find a source; null, where it is their own. Throws <see cref="Core.Ports.InstanceOperationException"/> for one that leads elsewhere.</summary>
     public Func<InstanceKey, CancellationToken, ValueTask<InstanceKey>>? ReplicationAddress { get; init; }
+
+    /// <summary>Finds the replication account of a server's cluster; null if there is no such lookup.</summary>
+    public Func<InstanceKey, CancellationToken, Task<ReplicationCredentials?>>? ReplicationAccount { get; init; }
 
     /// <summary>Picks the channel on which an instance follows its cluster, or null if all lead elsewhere. Without it, the default channel is taken.</summary>
     public Func<

@@ -7,4 +7,7 @@ internal interface IElectedServer : IMemberServer
 {
     /// <summary>What keeps the agent from taking the running server over, as a sentence; null for nothing.</summary>
     Task<string?> WhyNotEnrollAsync();
+
+    /// <summary>Forgets what was noted about data that has been replaced.</summary>
+    void ForgetData() { }
 }

@@ -81,12 +81,18 @@ internal sealed class VoterHost(
         {
             await replace();
         }
-        else if (!await voter.TryReplaceDataAsync(replace))
+        else if (!await voter.TryReplaceDataAsync(ReplaceAsync))
         {
             throw new ActionFailedException("An election needs this server's data. Nothing was changed.");
         }
 
         Wake();
+
+        async Task ReplaceAsync()
+        {
+            await replace();
+            server!.ForgetData();
+        }
     }
 
     /// <summary>Gives the server back to its operator if the cluster is paused.</summary>

@@ -3,6 +3,7 @@ using Ham4Db.Agent.Access;
 using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Http;
 using Ham4Db.Agent.Instances;
@@ -139,7 +140,7 @@ internal static class AgentHost
                 services
                     .AddSingleton<IDatabase, PostgreSqlDatabase>()
                     .AddSingleton<IDataReplacement, PostgreSqlReplacement>()
-                    .AddSingleton<IRestartMethod, PostgreSqlRestart>();
+                    .AddSingleton<IElectedServer, ElectedPostgreSql>().AddSingleton<IRestartMethod, PostgreSqlRestart>();
                 return;
             case Engine.Mysql when database.MySql.IsMariaDb:
                 services.AddSingleton<ICopyMethod, MariaDbBackup>().AddSingleton<BackupDonor>();
@@ -158,7 +159,7 @@ internal static class AgentHost
             .AddSingleton<FileLayout>()
             .AddSingleton<IDatabase, MySqlDatabase>()
             .AddSingleton<IDataReplacement, MySqlReplacement>()
-            .AddSingleton<IRestartMethod, MySqlRestart>()
+            .AddSingleton<IElectedServer, ElectedMySql>().AddSingleton<IRestartMethod, MySqlRestart>()
             .AddSingleton<BackupRestore>()
             .AddHostedService<ReplicaAdmission>()
             .AddHostedService<DeadReplicaConnections>();

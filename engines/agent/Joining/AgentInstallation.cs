@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.PostgreSql;
 using Ham4Db.Engines.Shared.Joining;
 using Ham4Db.Engines.Shared.Tls;
@@ -14,6 +15,8 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
 {
     private const string Units = "/etc/systemd/system";
     private const string BootUnit = "ham4db-agent-boot.service";
+    private const string StartUnit = "ham4db-agent-start.service";
+    private const string StopUnit = "ham4db-agent-stop.service";
     private const int HeartbeatSeconds = 5;
     private const string Sample = "/usr/share/ham4db-agent/agent.json";
     private const string Unit = "ham4db-agent.service";
@@ -196,6 +199,14 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
         {
             isChanged |= await SystemSetup.WriteAsync($"{Units}/{BootUnit}", BootService(unit), SystemSetup.ForAll);
             await SystemSetup.StartAsync(BootUnit, restarts: false);
+            isChanged |= await SystemSetup.WriteAsync($"{Units}/{StartUnit}", StartService(unit), SystemSetup.ForAll);
+            await SystemSetup.StartAsync(StartUnit, restarts: false);
+        }
+
+        if (unit is not null && server.Product == "mysql")
+        {
+            isChanged |= await SystemSetup.WriteAsync($"{Units}/{StopUnit}", StopService(unit), SystemSetup.ForAll);
+            await SystemSetup.StartAsync(StopUnit, restarts: false);
         }
 
         if (server.Product == "mariadb")
@@ -306,6 +317,53 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
 
             [Install]
             WantedBy=multi-user.target {unit}
+
+            """;
+
+    private string StartService(string unit) =>
+        $"""
+            # Written by 'ham4db-agent join'.
+            [Unit]
+            Description=Ham4Db agent's guard that starts {unit} as a standby
+            Before={unit}
+            RequiresMountsFor="{server.DataFolder}"
+            ConditionPathExists={PostgreSqlStart.FolderIn(new AgentOptions().StateFolder)}/inert.conf
+
+            [Service]
+            Type=oneshot
+            TimeoutStartSec=30
+            User={user}
+            Group={group}
+            SupplementaryGroups=ham4db-agent
+            EnvironmentFile=-/etc/ham4db/agent.env
+            ExecStart={Program} --before-start --config {AgentOptionsReader.DefaultFile}
+
+            [Install]
+            WantedBy={unit}
+
+            """;
+
+    // systemd stops units in the reverse order of their start, so this one stops before the server does.
+    private string StopService(string unit) =>
+        $"""
+            # Written by 'ham4db-agent join'.
+            [Unit]
+            Description=Ham4Db agent's guard that disconnects the clients of {unit} before it stops
+            After={unit}
+            PartOf={unit}
+
+            [Service]
+            Type=oneshot
+            RemainAfterExit=yes
+            TimeoutStopSec=15
+            User={user}
+            Group={group}
+            SupplementaryGroups=ham4db-agent
+            EnvironmentFile=-/etc/ham4db/agent.env
+            ExecStop={Program} --before-stop --config {AgentOptionsReader.DefaultFile}
+
+            [Install]
+            WantedBy={unit}
 
             """;
 

@@ -40,6 +40,13 @@ internal sealed class MySqlAccounts(bool isMariaDb, Version version, MySqlPasswo
             $"GRANT {(isMariaDb ? MariaDbAgent : MySqlAgent)} ON *.* TO {AgentOf(request)}",
         ];
 
+    /// <summary>Elections create an account for each term. The agent owns the data directory, so this gives it nothing new.</summary>
+    public IEnumerable<string> AdmitVoter(SetupRequest request) =>
+        [
+            .. Create($"'{request.Agent.User}'@'localhost'", hash.Identify(request.Agent.Password)),
+            $"GRANT ALL ON *.* TO '{request.Agent.User}'@'localhost' WITH GRANT OPTION",
+        ];
+
     public IEnumerable<string> Drop(SetupRequest request) =>
         [$"DROP USER IF EXISTS '{request.Manager.User}'@'%', {AgentOf(request)}, '{request.Replica.User}'@'%'"];
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Tls;
@@ -114,13 +115,13 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
             new("init_rpl_role", "MASTER", SettingUse.AtStart),
         ];
 
-    private static IEnumerable<MySqlSetting> MySql =>
+    private IEnumerable<MySqlSetting> MySql =>
         [
             new("super_read_only", "ON", SettingUse.AtStart),
             new("log_replica_updates", "ON", SettingUse.Restart),
             new("enforce_gtid_consistency", "ON", SettingUse.Restart),
             new("gtid_mode", "ON", SettingUse.Restart),
-            new("relay_log_recovery", "ON", SettingUse.Restart),
+            new("relay_log_recovery", "ON", File.Exists(Path.Combine(host.OptionFolder, ElectedMySql.InertFile)) ? SettingUse.AtStart : SettingUse.Restart),
             new("replica_preserve_commit_order", "ON", SettingUse.Restart),
             new("replica_net_timeout", "4", SettingUse.AtStart),
         ];

@@ -1,3 +1,4 @@
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Joining;
@@ -25,6 +26,12 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
             case SetupStep.SetupStop:
                 await SystemSetup.RunAsync("systemctl", "stop", host.Unit);
                 return new();
+            case SetupStep.SetupStartInert:
+                await ReplaceAsync(Path.Combine(host.OptionFolder, ElectedMySql.InertFile), ElectedMySql.InertOptions(request.Confirmed));
+                return new();
+            case SetupStep.SetupStartOrdinary:
+                File.Delete(Path.Combine(host.OptionFolder, ElectedMySql.InertFile));
+                return new();
             case SetupStep.SetupApplySettings:
                 await chosen.ApplyAsync(request.Chosen ?? new(), await host.TryReadVariablesAsync());
                 return new();
@@ -43,6 +50,10 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
                 return await new MySqlGtids(host, running).AdvanceAsync(request);
             case SetupStep.SetupRestoreAccounts:
                 await RestoreAsync(running, accounts.Restore(request));
+                break;
+            case SetupStep.SetupAdmitVoter:
+                string[] relock = running.GetValueOrDefault("super_read_only") == "ON" ? ["SET GLOBAL super_read_only = ON"] : [];
+                await RunUnloggedAsync(running, [.. accounts.AdmitVoter(request), .. relock]);
                 break;
             case SetupStep.SetupTakeOver:
                 await TakeOverAsync(request, running, accounts);

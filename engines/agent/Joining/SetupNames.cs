@@ -26,7 +26,8 @@ internal static class SetupNames
             or SetupStep.SetupStandDown
             or SetupStep.SetupTakeOver
             or SetupStep.SetupRestoreAccounts => [request.Manager, request.Agent, request.Replica],
-            SetupStep.SetupAddDatabase => [request.Owner, new() { User = request.Database, Password = "-" }],
+            SetupStep.SetupAdmitVoter => [request.Agent],
+ SetupStep.SetupAddDatabase => [request.Owner, new() { User = request.Database, Password = "-" }],
             SetupStep.SetupUpdateHost => [new() { User = request.UpdateId, Password = "-" }],
             SetupStep.SetupDropSlot
                 when !request.Slot.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_') => [null],

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
 
@@ -93,7 +94,8 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
         CancellationToken cancellationToken
     )
     {
-        if (await TryServiceManagerAsync(cancellationToken))
+        PostgreSqlStart.Prepare(options);
+ if (await TryServiceManagerAsync(cancellationToken))
         {
             return;
         }

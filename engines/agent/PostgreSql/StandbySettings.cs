@@ -85,6 +85,12 @@ internal static class StandbySettings
             return "";
         }
 
+        return NewSlot(options);
+    }
+
+    /// <summary>The name of a slot that no other server has.</summary>
+    public static string NewSlot(AgentOptions options)
+    {
         var name = string.Concat(
             options.NodeName.Take(40).Select(c => char.IsAsciiLetterOrDigit(c) ? char.ToLowerInvariant(c) : '_')
         );

@@ -32,10 +32,10 @@ public enum ServerRole
 /// <param name="Source">The host and port of its source; null for whichever server is the primary.</param>
 /// <param name="Receives">False if the operator has stopped its receiver.</param>
 /// <param name="Applies">False if the operator has stopped its applier.</param>
-public sealed record Route(string? Source = null, bool Receives = true, bool Applies = true)
+public sealed record ReplicaRoute(string? Source = null, bool Receives = true, bool Applies = true)
 {
     /// <summary>It follows the primary.</summary>
-    public static Route Direct { get; } = new();
+    public static ReplicaRoute Direct { get; } = new();
 }
 
 /// <summary>A server's state at one moment.</summary>
@@ -53,7 +53,7 @@ public sealed record ServerLook(ServerRole Role, Position? Log = null)
     public string? Process { get; init; }
 
     /// <summary>How it is set up to replicate; null if its source has refused it.</summary>
-    public Route? Route { get; init; }
+    public ReplicaRoute? Route { get; init; }
 
     /// <summary>Whether someone else has set up its link, which then belongs to no term.</summary>
     public bool HasForeignLink { get; init; }
@@ -118,7 +118,7 @@ public interface IMemberServer
     /// Replicates from the record's primary over a link that no other term accepts, or from the route's source without
     /// acknowledging.
     /// </summary>
-    Task FollowAsync(TermRecord record, Route route);
+    Task FollowAsync(TermRecord record, ReplicaRoute route);
 
     /// <summary>Saves what only this server has, and replaces its data with the primary's. The server ends up inert.</summary>
     Task RebuildAsync(TermRecord record, CancellationToken cancellationToken);

@@ -30,7 +30,7 @@ public sealed partial class Voter
                     Seen = look.Log ?? default,
                     Retention = look.Retention,
                     Process = look.Process,
-                    Route = look.Route is { Source: not null } route ? Relative(route, record) : Route.Direct,
+                    Route = record.Cascaded.Contains(name) && look.Route is { } route ? route : ReplicaRoute.Direct,
                 }
             );
             _mustSeal = !keepsRole;
@@ -84,7 +84,7 @@ public sealed partial class Voter
         }
     }
 
-    private static Route Relative(Route route, TermRecord record) =>
+    private static ReplicaRoute Relative(ReplicaRoute route, TermRecord record) =>
         route.Source == record.Rules.Find(record.Primary)!.Address() ? route with { Source = null } : route;
 
     private async Task<bool> BeginReplacementAsync()
@@ -99,7 +99,7 @@ public sealed partial class Voter
                 return false;
             }
 
-            await SaveAsync(_state.Stopping() with { Route = Route.Direct });
+            await SaveAsync(_state.Stopping() with { Route = ReplicaRoute.Direct });
             _mustSeal = true;
             await ObserveAsync();
         }

@@ -27,7 +27,8 @@ public sealed partial class Voter
         var route = _state.Route;
         if (_state.Duty == Duty.Follow && IsSameProcess(look) && look.Route is { } chosen)
         {
-            route = _state.RecordOf(_state.Acted) is { } record ? Relative(chosen, record) : chosen;
+            // A first term's replicas may know their primary by any name.
+            route = _state.RecordOf(_state.Acted) is { } record && !record.IsFirst() ? Relative(chosen, record) : chosen with { Source = route.Source };
         }
         else if (look.Process is not null && _state.Process is not null && !IsSameProcess(look))
         {
@@ -40,26 +41,31 @@ public sealed partial class Voter
         }
     }
 
-    private async Task KeepFollowingAsync(TermRecord record, ServerLook look)
+    private async Task<bool> MustRelinkAsync(TermRecord record, ServerLook look)
     {
-        _foreignSince = look is { HasForeignLink: true, Role: ServerRole.Following } ? _foreignSince ?? time.GetTimestamp() : null;
-        var mustRelink = _foreignSince is { } since && time.GetElapsedTime(since) >= ForeignLinkPatience;
+        if (record.Rules.Find(name) is null)
+        {
+            // A later record may admit it again, so this must not look like the end of the charter.
+            await LeaveAsync(default);
+            return false;
+        }
 
         // A source other than the primary can pass on what an earlier term never committed.
-        if (mustRelink || (look.Log is { } log && !record.Fits(log)))
-        {
-            await SaveAsync(_state.Stopping());
-            _mustSeal = true;
-        }
-        else if (record.Rules.Find(name) is null)
-        {
-            // A later record may admit it again, so it must not look like the end of the charter.
-            await LeaveAsync(default);
-        }
+        _foreignSince = look is { HasForeignLink: true, Role: ServerRole.Following } ? _foreignSince ?? time.GetTimestamp() : null;
+        return (look.Log is { } log && !record.Fits(log)) || (_foreignSince is { } since && time.GetElapsedTime(since) >= ForeignLinkPatience);
     }
 
     private async Task<bool> JoinAsync(TermRecord record, VoterState asked, SourceLook source)
     {
+        // The link stays until its primary responds. The seal then lengthens the log, so the source is asked again.
+        if (asked.Duty == Duty.Follow)
+        {
+            _mustSeal |= _state.Duty == Duty.Follow && _state.Promised == asked.Promised;
+            await (_mustSeal ? SaveAsync(_state.Stopping()) : Task.CompletedTask);
+            await ObserveAsync();
+            return false;
+        }
+
         var look = await ObserveAsync();
         var isRemoved = record.Rules.Find(name) is null;
         if (!ReferenceEquals(_state, asked) || (look.Log is null && look.Role != ServerRole.Forked) || (isRemoved && !source.IsOpen))

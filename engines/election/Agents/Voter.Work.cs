@@ -140,7 +140,7 @@ public sealed partial class Voter
 
         if (_state.Duty == Duty.Follow)
         {
-            await KeepFollowingAsync(record, look);
+            return await MustRelinkAsync(record, look) ? (record, _state) : null;
         }
 
         if (_state.Duty != Duty.None || (look.Log is null && look.Role != ServerRole.Forked))
@@ -207,7 +207,7 @@ public sealed partial class Voter
         if (IsLive(replicated) && replicated.Log is { } log)
         {
             await SaveAsync(_state.Learning([], record.Term) with { Seen = log });
-            if (mustOpen)
+            if (mustOpen || replicated.Role == ServerRole.Open)
             {
                 await server.OpenAsync(record);
                 await SaveAsync(_state with { Process = replicated.Process });

@@ -82,7 +82,7 @@ public sealed partial class Voter(
             }
 
             var opened = record.IsRenewal() ? _state.Process : null;
-            await SaveAsync(Beginning(Duty.Lead, term, look) with { Debt = default, Retention = null, Process = opened, Route = Route.Direct });
+            await SaveAsync(Beginning(Duty.Lead, term, look) with { Debt = default, Retention = null, Process = opened, Route = ReplicaRoute.Direct });
             await StartLeadingAsync(record);
             return true;
         });

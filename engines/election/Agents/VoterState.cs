@@ -59,7 +59,7 @@ public sealed record VoterState
     public string? Process { get; init; }
 
     /// <summary>How the server replicates whenever it follows.</summary>
-    public Route Route { get; init; } = Route.Direct;
+    public ReplicaRoute Route { get; init; } = ReplicaRoute.Direct;
 
     /// <summary>The record of a term, or null.</summary>
     public TermRecord? RecordOf(long term) => Records.FirstOrDefault(record => record.Term == term);

@@ -10,6 +10,8 @@ internal sealed class LinkAccounts(KeptSession session, Vocabulary words, Member
 {
     private const string Pattern = @"'ham4db\_link\_%'";
 
+    public static bool IsOne(string account) => account.StartsWith("ham4db_link_", StringComparison.Ordinal);
+
     public static string OfFollowers(long term) => $"ham4db_link_{term}";
 
     public static string OfCandidate(long term) => $"ham4db_link_{term}_fetch";
@@ -28,7 +30,7 @@ internal sealed class LinkAccounts(KeptSession session, Vocabulary words, Member
         {
             var password = MySqlHelper.EscapeString(options.ReplicationPassword);
             await ExecuteUnloggedAsync(
-                $"CREATE USER IF NOT EXISTS '{account}'@'%' IDENTIFIED BY '{password}'; GRANT REPLICATION SLAVE ON *.* TO '{account}'@'%'"
+                $"CREATE USER IF NOT EXISTS '{account}'@'%' IDENTIFIED BY '{password}'{(options.LinkOptions.Count > 0 ? " REQUIRE SSL" : "")}; GRANT REPLICATION SLAVE ON *.* TO '{account}'@'%'"
             );
         }
     }

@@ -1,5 +1,7 @@
 using System.Data.Common;
+using System.Globalization;
 using System.Security.Cryptography;
+using Ham4Db.Core.Gtid;
 using MySqlConnector;
 
 namespace Ham4Db.ElectionServers.MySql;
@@ -15,16 +17,34 @@ public sealed partial class MySqlMember
     public Task DonateAsync(TermRecord record) => Current.Links.AdmitAsync(LinkAccounts.OfCandidate(record.Term));
 
     /// <inheritdoc/>
-    public Task FetchAsync(TermRecord record) =>
-        LinkAsync(record.Donor!, LinkAccounts.OfCandidate(record.Term), acknowledges: false);
+    public async Task FetchAsync(TermRecord record)
+    {
+        var account = LinkAccounts.OfCandidate(record.Term);
+        await using var donor = MySqlSessions.ToSource(record.Donor!, account, options);
+        try
+        {
+            await donor.OpenAsync();
+            Current.LacksOwnWrites = await LacksOwnWritesAsync(donor, await ReadWrittenAsync());
+        }
+        catch (DbException)
+        {
+            // The donor admits the candidate in a step of its own.
+            return;
+        }
+
+        await LinkAsync(record.Donor!.Address(), account, acknowledges: false, ReplicaRoute.Direct);
+    }
 
     /// <inheritdoc/>
-    public Task FollowAsync(TermRecord record) =>
-        LinkAsync(
-            record.Rules.Find(record.Primary)!,
-            LinkAccounts.OfFollowers(record.Term),
-            record.Rules.AcknowledgersOf(record.Primary).Contains(options.Name)
-        );
+    public Task FollowAsync(TermRecord record, ReplicaRoute route) =>
+        route.Source is { } source
+            ? LinkAsync(source, options.ReplicationUser, acknowledges: false, route)
+            : LinkAsync(
+                record.Rules.Find(record.Primary)!.Address(),
+                LinkAccounts.OfFollowers(record.Term),
+                record.Rules.AcknowledgersOf(record.Primary).Contains(options.Name),
+                route
+            );
 
     /// <inheritdoc/>
     public async Task<SourceLook?> AskSourceAsync(TermRecord record)
@@ -35,13 +55,13 @@ public sealed partial class MySqlMember
         {
             // A restored server has the account too, but only a process that leads waits for replicas.
             await source.OpenAsync();
-            var log = process.Positions.ParseWritten(
-                await source.QueryAsync(process.Positions.Written),
-                isLeading: true
-            );
+            var log = process.Positions.ParseWritten(await source.QueryAsync(process.Positions.Written), isLeading: true);
             var words = await Vocabulary.ReadAsync(source);
-            var waits = await source.QueryRowAsync($"SELECT @@global.{words.SourcePlugin}_enabled AS waits");
-            return waits.IsOn("waits") ? new(process.Positions.Of(log), process.RefusedAccount != account) : null;
+            var role = await source.QueryRowAsync($"SELECT @@global.{words.SourcePlugin}_enabled AS waits, @@read_only AS read_only");
+            var clients = await source.QueryRowAsync($"SHOW GLOBAL STATUS LIKE '{words.SourcePlugin}_clients'");
+            process.LacksOwnWrites = process.Written is not { } own || await LacksOwnWritesAsync(source, own);
+            var isOpen = !role.IsOn("read_only") && clients.Number("Value") >= record.Rules.Acknowledgments;
+            return role.IsOn("waits") ? new(process.Positions.Of(log), process.RefusedAccount != account, isOpen) : null;
         }
         catch (DbException)
         {
@@ -54,20 +74,56 @@ public sealed partial class MySqlMember
             ? channel[$"{Words.Source}_User"]
             : null;
 
-    private async Task LinkAsync(Member source, string account, bool acknowledges)
+    private string AddressOf(Row channel) => $"{channel[$"{Words.Source}_Host"]}:{channel[$"{Words.Source}_Port"]}";
+
+    private bool HasTermLink(Row channel) =>
+        channel[$"{Words.Source}_User"] == LinkAccounts.OfFollowers(_state.Acted)
+        && _state.RecordOf(_state.Acted) is { } record
+        && AddressOf(channel) == record.Rules.Find(record.Primary)!.Address();
+
+    private bool HasOwnLink(State state) =>
+        HasTermLink(state.Channel!)
+        || (!state.Acknowledges && AddressOf(state.Channel!) == _state.Route.Source && state.Channel![$"{Words.Source}_User"] == options.ReplicationUser);
+
+    private ReplicaRoute RouteOf(State state) =>
+        state.Channel is { } channel
+            ? new(
+                HasTermLink(channel) ? null : AddressOf(channel),
+                state.IsReceiving,
+                Applies: channel[$"{Words.Replica}_SQL_Running"] != "No" || channel.IsOn("Last_SQL_Errno")
+            )
+            : new(Source: null, Receives: false, Applies: false);
+
+    private async Task<GtidSet> ReadWrittenAsync() => (await ReadStateAsync()).Written;
+
+    // MariaDB's GTIDs name the ID that wrote them. MySQL's do not, so there any former primary's transaction counts.
+    private async Task<bool> LacksOwnWritesAsync(KeptSession source, GtidSet own)
     {
-        await ResetChannelAsync();
+        if (own is OracleGtidSet held)
+        {
+            var row = await source.QueryRowAsync("SELECT @@global.gtid_executed AS gtids, @@server_uuid AS uuid");
+            return !((OracleGtidSet)OracleGtidSet.Parse(row["gtids"]).Subtract(held)).WithoutServers([row["uuid"], $"{_state.Charter.Id}"]).IsEmpty;
+        }
+
+        var latest = (await source.QueryRowAsync("SELECT @@global.gtid_binlog_state")).First.Split(',');
+        return latest.Any(gtid => gtid.Split('-') is [_, var id, _] && id == Current.ServerId && !own.Contains(MariaDbGtidSet.Parse(gtid)));
+    }
+
+    // The channel is changed instead of reset, so that it keeps its delay and its other options.
+    private async Task LinkAsync(string source, string account, bool acknowledges, ReplicaRoute route)
+    {
+        await StopChannelAsync();
         await TakeNewServerIdAsync();
-        await Current.OwnWrites.NoteLinkAsync((await ReadStateAsync()).Written);
-        var word = Words.Source;
+        await Current.OwnWrites.NoteLinkAsync(await ReadWrittenAsync());
+        var (word, colon) = (Words.Source, source.LastIndexOf(':'));
         List<string> settings =
         [
-            $"{word}_HOST = '{MySqlHelper.EscapeString(source.Host)}'",
-            $"{word}_PORT = {source.Port}",
-            $"{word}_USER = '{account}'",
-            $"{word}_PASSWORD = '{MySqlHelper.EscapeString(options.ReplicationPassword)}'",
+            $"{word}_HOST = '{MySqlHelper.EscapeString(source[..colon])}'",
+            $"{word}_PORT = {int.Parse(source[(colon + 1)..], CultureInfo.InvariantCulture)}",
+            .. LoginOf(account),
             $"{word}_CONNECT_RETRY = 1",
             $"{word}_HEARTBEAT_PERIOD = 0.5",
+            .. TlsSettings(),
         ];
         if (Words.IsMariaDb)
         {
@@ -80,29 +136,57 @@ public sealed partial class MySqlMember
         }
 
         await _session.ExecuteAsync($"SET GLOBAL {Words.ReplicaPlugin}_enabled = {(acknowledges ? "ON" : "OFF")}");
-        await _session.ExecuteAsync($"{Words.ChangeSource} {string.Join(", ", settings)}; START {Words.Replica}");
+        await _session.ExecuteAsync($"{Words.ChangeSource} {string.Join(", ", settings)}");
+        await StartThreadsAsync(route);
     }
 
-    // A replica silently skips transactions that carry its own ID, and a restored primary needs those back. Only a new
-    // process can have restored data.
+    private async Task UseOrdinaryAccountAsync(State state)
+    {
+        var route = RouteOf(state);
+        await _session.ExecuteAsync($"STOP {Words.Replica}; {Words.ChangeSource} {string.Join(", ", LoginOf(options.ReplicationUser))}");
+        await StartThreadsAsync(route);
+    }
+
+    private string[] LoginOf(string account) =>
+        [
+            $"{Words.Source}_USER = '{MySqlHelper.EscapeString(account)}'",
+            $"{Words.Source}_PASSWORD = '{MySqlHelper.EscapeString(options.ReplicationPassword)}'",
+        ];
+
+    private IEnumerable<string> TlsSettings() =>
+        options.LinkOptions.Count == 0
+            ? []
+            : options.LinkOptions
+                .Where(option => option.Key.All(letter => char.IsAsciiLetterUpper(letter) || letter == '_'))
+                .Select(option => $"{Words.Source}_{option.Key} = {(option.Value is "0" or "1" ? option.Value : $"'{MySqlHelper.EscapeString(option.Value)}'")}")
+                .Append($"{Words.Source}_SSL = 1");
+
+    private Task StartThreadsAsync(ReplicaRoute route) =>
+        (route.Receives, route.Applies) switch
+        {
+            (true, true) => _session.ExecuteAsync($"START {Words.Replica}"),
+            (true, false) => _session.ExecuteAsync($"START {Words.Replica} IO_THREAD"),
+            (false, true) => _session.ExecuteAsync($"START {Words.Replica} SQL_THREAD"),
+            _ => Task.CompletedTask,
+        };
+
+    // A replica silently skips transactions that carry its own ID, and a restored primary needs those back.
     private async Task TakeNewServerIdAsync()
     {
-        if (!Current.HasNewId)
+        if (Current.LacksOwnWrites && !Current.HasNewId)
         {
-            await _session.ExecuteAsync(
-                $"SET GLOBAL server_id = {RandomNumberGenerator.GetInt32(1 << 16, int.MaxValue)}"
-            );
+            await _session.ExecuteAsync($"SET GLOBAL server_id = {RandomNumberGenerator.GetInt32(1 << 16, int.MaxValue)}");
             Current.HasNewId = true;
         }
     }
 
-    private async Task ResetChannelAsync()
+    private async Task StopChannelAsync()
     {
         Current.HasActed = true;
         Current.RelayLog.Forget();
         try
         {
-            await _session.ExecuteAsync($"STOP {Words.Replica}; RESET {Words.Replica} ALL");
+            await _session.ExecuteAsync($"STOP {Words.Replica}");
         }
         catch (MySqlException e) when (e.ErrorCode == MySqlErrorCode.CommandTimeoutExpired)
         {

@@ -7,10 +7,9 @@ namespace Ham4Db.ElectionServers.MySql;
 
 /// <summary>A MySQL or MariaDB server whose option file has <see cref="InertStart"/>. This part reads its state and seals it.</summary>
 /// <param name="options">The accounts.</param>
-/// <param name="cluster">A random UUID of the cluster, for MySQL's markers.</param>
 /// <param name="folder">A directory of the agent, outside the data directory.</param>
 /// <param name="host">The server's host.</param>
-public sealed partial class MySqlMember(MemberOptions options, Guid cluster, string folder, IServerHost host)
+public sealed partial class MySqlMember(MemberOptions options, string folder, IServerHost host)
     : IMemberServer,
         IAsyncDisposable
 {
@@ -31,14 +30,17 @@ public sealed partial class MySqlMember(MemberOptions options, Guid cluster, str
 
     private readonly KeptSession _session = MySqlSessions.Own(options);
     private Process? _process;
+    private VoterState _state = new() { Id = "" };
 
     private Process Current => _process ?? throw new IOException("The server has not responded yet.");
 
     private Vocabulary Words => Current.Words;
 
     /// <inheritdoc/>
-    public async Task<ServerLook> LookAsync(long acted)
+    public async Task<ServerLook> LookAsync(VoterState state)
     {
+        _process = state.Charter == _state.Charter ? _process : null;
+        _state = state;
         try
         {
             return await _session.LookAsync(ReadLookAsync);
@@ -46,6 +48,24 @@ public sealed partial class MySqlMember(MemberOptions options, Guid cluster, str
         catch (Exception e) when (e is DbException or TimeoutException)
         {
             return new(ServerRole.Down);
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task EnrollAsync(VoterState state) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public async Task WithdrawAsync(VoterState state)
+    {
+        _state = state;
+        var server = await _session.LookAsync(ReadStateAsync);
+        if (state is { Duty: Duty.Lead, Process: null } && server.IsLeading)
+        {
+            await OpenAsync(state.Records[^1]);
+        }
+        else if (server.Channel is { } channel && LinkAccounts.IsOne(channel[$"{Words.Source}_User"]))
+        {
+            await UseOrdinaryAccountAsync(server);
         }
     }
 
@@ -65,6 +85,11 @@ public sealed partial class MySqlMember(MemberOptions options, Guid cluster, str
                 await _session.ExecuteAsync($"SET GLOBAL {Words.ReadOnly} = ON");
             }
 
+            if (Words.IsMariaDb && state.IsLeading)
+            {
+                await _session.ExecuteAsync("SET GLOBAL event_scheduler = OFF");
+            }
+
             if (state.IsReceiving)
             {
                 await _session.ExecuteAsync($"STOP {Words.Replica} IO_THREAD");
@@ -76,9 +101,9 @@ public sealed partial class MySqlMember(MemberOptions options, Guid cluster, str
             );
         }
         catch (MySqlException e)
-            when (e.InnerException is SocketException && e.ErrorCode == MySqlErrorCode.UnableToConnectToHost)
+            when (e.InnerException is SocketException && e.ErrorCode == MySqlErrorCode.UnableToConnectToHost && (host.ProcessId is null || (_process is not null && host.ProcessId != _process.Id)))
         {
-            // It is down or starting, and will be inert.
+            // It is down or starting, and will be inert. A process that has had a role refuses connections as it shuts down.
         }
         catch (Exception e) when (e is DbException or TimeoutException or IOException)
         {
@@ -98,12 +123,15 @@ public sealed partial class MySqlMember(MemberOptions options, Guid cluster, str
     {
         var state = await ReadStateAsync();
         NoteRefusal(state.Channel);
-        var log = state.Written;
-        if (state is { Channel: { } channel, IsLeading: false })
+        var log = Current.Written = state.Written;
+        var process = $"{host.BootId} {host.ProcessId}";
+        if (state is { Channel: { } channel, IsLeading: false } && _state.IsEnrolled)
         {
+            var isOperators = _state.Duty == Duty.Follow && _state.Process == process;
+
             // A replica with writes of its own still stores what it acknowledges, so it may continue until it is sealed.
-            var received = await Current.RelayLog.KeepAsync(channel, state.IsReceiving, state.Written);
-            var isSealed = !state.IsReceiving && !state.IsWritable;
+            var received = await Current.RelayLog.KeepAsync(channel, state.IsReceiving || isOperators, state.Written);
+            var isSealed = !state.IsReceiving && !state.IsWritable && !isOperators;
             if (isSealed && await Current.OwnWrites.ExistAsync(channel, state.Written, received))
             {
                 return new(ServerRole.Forked);
@@ -117,10 +145,11 @@ public sealed partial class MySqlMember(MemberOptions options, Guid cluster, str
         return new(await FindRoleAsync(state), position)
         {
             Backlog = applied == position ? null : applied,
-            Retention = state.DiscardsRelayLog ? $"{host.BootId} {host.ProcessId}" : host.BootId,
-            NeedsRenewal =
-                state is { IsLeading: true, IsWritable: true }
-                && (Current.Positions.IsRunningOut(log) || await HasOtherAccountsAsync(position.Term)),
+            Retention = state.DiscardsRelayLog ? process : host.BootId,
+            Process = process,
+            Route = Current.RefusedAccount is null ? RouteOf(state) : null,
+            HasForeignLink = state.Channel is not null && !HasOwnLink(state),
+            NeedsRenewal = state is { IsLeading: true, IsWritable: true } && _state.IsEnrolled && (Current.Positions.IsRunningOut(log) || await HasOtherAccountsAsync(position.Term)),
         };
     }
 
@@ -176,21 +205,23 @@ public sealed partial class MySqlMember(MemberOptions options, Guid cluster, str
 
     private async Task<State> ReadStateAsync()
     {
-        var server = await _session.QueryRowAsync("SELECT @@read_only AS read_only, @@relay_log_recovery AS discards");
+        var server = await _session.QueryRowAsync("SELECT @@read_only AS read_only, @@relay_log_recovery AS discards, @@server_id AS id");
         if (_process is null || _process.Id != host.ProcessId)
         {
             _process = await MeetAsync();
         }
 
-        var channel = (await _session.QueryAsync($"SHOW {Words.Replica} STATUS")).FirstOrDefault();
-        var waits = await _session.QueryRowAsync($"SELECT @@global.{Words.SourcePlugin}_enabled AS waits");
+        Current.ServerId = server["id"];
+ var channel = (await _session.QueryAsync($"SHOW {Words.Replica} STATUS")).FirstOrDefault();
+        var waits = await _session.QueryRowAsync($"SELECT @@global.{Words.SourcePlugin}_enabled AS waits, @@global.{Words.ReplicaPlugin}_enabled AS acknowledges");
         return new(
             Current.Positions.ParseWritten(await _session.QueryAsync(Current.Positions.Written), waits.IsOn("waits")),
             channel,
             IsReceiving: channel is not null && channel[$"{Words.Replica}_IO_Running"] != "No",
             IsLeading: waits.IsOn("waits"),
             IsWritable: !server.IsOn("read_only"),
-            DiscardsRelayLog: server.IsOn("discards")
+            DiscardsRelayLog: server.IsOn("discards"),
+ Acknowledges: waits.IsOn("acknowledges")
         );
     }
 
@@ -199,7 +230,7 @@ public sealed partial class MySqlMember(MemberOptions options, Guid cluster, str
         var id = host.ProcessId;
         var words = await Vocabulary.ReadAsync(_session);
         var domain = await _session.QueryRowAsync(words.IsMariaDb ? "SELECT @@gtid_domain_id AS id" : "SELECT 0 AS id");
-        var positions = new GtidPositions(words.IsMariaDb, cluster, domain.Number("id")!.Value);
+        var positions = new GtidPositions(words.IsMariaDb, _state.Charter.Id, domain.Number("id")!.Value);
         return new(
             id,
             words,
@@ -216,7 +247,8 @@ public sealed partial class MySqlMember(MemberOptions options, Guid cluster, str
         bool IsReceiving,
         bool IsLeading,
         bool IsWritable,
-        bool DiscardsRelayLog
+        bool DiscardsRelayLog,
+ bool Acknowledges
     );
 
     // What is known of one server process.
@@ -232,6 +264,12 @@ public sealed partial class MySqlMember(MemberOptions options, Guid cluster, str
         public bool HasActed { get; set; }
 
         public bool HasNewId { get; set; }
+
+        public bool LacksOwnWrites { get; set; }
+
+        public string ServerId { get; set; } = "";
+
+        public GtidSet? Written { get; set; }
 
         public string? RefusedAccount { get; set; }
     }

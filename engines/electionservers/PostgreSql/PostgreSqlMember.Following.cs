@@ -1,48 +1,48 @@
 using System.Data.Common;
+using System.Globalization;
 using Npgsql;
+using Npgsql.Replication;
 
 namespace Ham4Db.ElectionServers.PostgreSql;
 
 // This part links the server to another.
 public sealed partial class PostgreSqlMember
 {
+    // No term's commits wait for this name.
+    private const string CascadeName = "ham4db_cascade";
+
     /// <summary>Does nothing, because any standby may stream from another.</summary>
     public Task DonateAsync(TermRecord record) => Task.CompletedTask;
 
     /// <inheritdoc/>
-    public Task FetchAsync(TermRecord record) => LinkAsync(record.Donor!, "ham4db_fetch");
+    public Task FetchAsync(TermRecord record) =>
+        ConfigureAsync(new() { ["primary_conninfo"] = new Link(record.Donor!.Address(), "ham4db_fetch").ToConnInfo(options) });
 
     /// <inheritdoc/>
-    public Task FollowAsync(TermRecord record) =>
-        LinkAsync(record.Rules.Find(record.Primary)!, LinkName(record, options.Name));
+    public async Task FollowAsync(TermRecord record, ReplicaRoute route)
+    {
+        var link = (route.Source is { } source ? new(source, CascadeName) : TermLink(record)) with { IsStopped = !route.Receives };
+        var hasSlot = options.Slot.Length > 0 && await TryKeepSlotAsync(link);
+        await ConfigureAsync(new() { ["primary_conninfo"] = link.ToConnInfo(options), ["primary_slot_name"] = hasSlot ? options.Slot : "" });
+    }
 
-    /// <inheritdoc/>
+    /// <summary>Asks over the replication protocol, which is all that <c>pg_hba.conf</c> may allow the account.</summary>
     public async Task<SourceLook?> AskSourceAsync(TermRecord record)
     {
-        var (own, primary) = (_lastState!, record.Rules.Find(record.Primary)!);
-        var address = new NpgsqlConnectionStringBuilder
-        {
-            Host = primary.Host,
-            Port = primary.Port,
-            Database = "postgres",
-            Username = options.ReplicationUser,
-            Password = options.ReplicationPassword,
-        };
-        await using var source = new KeptSession(() => Connect(address, options));
+        var own = _lastState!;
         try
         {
-            await source.OpenAsync();
-            var rows = await source.QueryAsync(
-                $"""
-                SELECT pg_current_wal_lsn() - '0/0' AS written, current_setting('ham4db.timelines') AS timelines
-                WHERE current_setting('ham4db.admits', true) = '{record.Term}'
-                """
-            );
-            return rows is [var row]
-                ? new(new(record.Term, row.Number("written")!.Value), CanFollow(own, record, row["timelines"]))
-                : null;
+            await using var source = await ConnectToAsync(TermLink(record));
+            if (await source.Show("ham4db.admits") != $"{record.Term}")
+            {
+                return null;
+            }
+
+            var log = new Position(record.Term, (long)(ulong)(await source.IdentifySystem()).XLogPos);
+            var canFollow = CanFollow(own, record, await source.Show("ham4db.timelines"));
+            return new(log, canFollow, IsOpen: await source.Show("ham4db.opened") == "on");
         }
-        catch (DbException)
+        catch (Exception e) when (e is DbException or TimeoutException)
         {
             return null;
         }
@@ -51,20 +51,54 @@ public sealed partial class PostgreSqlMember
     // Two promotions that do not know of each other choose the same timeline number, often at the same place. Unmarked
     // WAL is therefore trusted only if it came from this term's primary.
     private static bool CanFollow(State own, TermRecord record, string sourceTimelines) =>
-        sourceTimelines.StartsWith(own.Timelines.ToString(), StringComparison.Ordinal)
-        && (!own.HasUnmarkedWal || own.Acted == record.Term);
+        sourceTimelines.StartsWith(own.Timelines.ToString(), StringComparison.Ordinal) && (!own.HasUnmarkedWal || own.Acted == record.Term);
 
-    private static string QuoteValue(string value) => $"'{value.Replace(@"\", @"\\").Replace("'", @"\'")}'";
+    private Link TermLink(TermRecord record) => new(record.Rules.Find(record.Primary)!.Address(), LinkName(record, options.Name));
 
-    private Task LinkAsync(Member source, string name) =>
-        ConfigureAsync(
-            new()
-            {
-                ["primary_conninfo"] =
-                    $"host={QuoteValue(source.Host)} port={source.Port} application_name={name} connect_timeout=2 "
-                    + $"user={QuoteValue(options.ReplicationUser)} password={QuoteValue(options.ReplicationPassword)}",
-            }
-        );
+    private async Task<PhysicalReplicationConnection> ConnectToAsync(Link link)
+    {
+        var settings = new NpgsqlConnectionStringBuilder
+        {
+            Host = link.Host,
+            Port = int.Parse(link.Port, CultureInfo.InvariantCulture),
+            Username = options.ReplicationUser,
+            Password = options.ReplicationPassword,
+            ApplicationName = "ham4db-agent",
+            SslMode = Enum.TryParse<SslMode>(options.LinkOptions.GetValueOrDefault("sslmode")?.Replace("-", ""), ignoreCase: true, out var mode) ? mode : SslMode.Prefer,
+            RootCertificate = options.LinkOptions.GetValueOrDefault("sslrootcert"),
+            SslCertificate = options.LinkOptions.GetValueOrDefault("sslcert"),
+            SslKey = options.LinkOptions.GetValueOrDefault("sslkey"),
+            Timeout = options.TimeoutSeconds,
+            CommandTimeout = options.TimeoutSeconds,
+            CancellationTimeout = -1,
+        };
+        var connection = new PhysicalReplicationConnection(settings.ConnectionString);
+        try
+        {
+            await connection.Open();
+            return connection;
+        }
+        catch
+        {
+            await connection.DisposeAsync();
+            throw;
+        }
+    }
+
+    // Without its slot a standby still streams, and the managers report that.
+    private async Task<bool> TryKeepSlotAsync(Link link)
+    {
+        try
+        {
+            await using var source = await ConnectToAsync(link);
+            await source.CreateReplicationSlot(options.Slot, reserveWal: true);
+            return true;
+        }
+        catch (Exception e) when (e is DbException or TimeoutException or ArgumentException)
+        {
+            return e is PostgresException { SqlState: PostgresErrorCodes.DuplicateObject };
+        }
+    }
 
     // A receiver flushes what it has when it exits. The startup process ends it too, but not while a conflict delays replay.
     private async Task StopReceivingAsync()

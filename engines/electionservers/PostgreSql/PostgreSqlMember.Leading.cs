@@ -64,7 +64,7 @@ public sealed partial class PostgreSqlMember
     public Task OpenAsync(TermRecord record)
     {
         _notes.NoteOpened(_proof!.Value);
-        return ConfigureAsync(AdmittingSettings(record, isOpen: true));
+        return ConfigureAsync(new(AdmittingSettings(record, isOpen: true)) { ["ham4db.opened"] = "on" });
     }
 
     /// <summary>Lets commits wait for nobody. Unlike a shutdown, that can be undone without an error for any client.</summary>
@@ -84,6 +84,14 @@ public sealed partial class PostgreSqlMember
             member.Take(30).Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '_')
         );
         return $"ham4db_{record.Term}_{place}_{readable}";
+    }
+
+    // A joined host's standby is named after the host.
+    private static string OrdinaryName(TermRecord record, string member)
+    {
+        var (own, members) = (record.Rules.Find(member)!, record.Rules.Members);
+        var name = members.Count(other => other.Host == own.Host) == 1 ? own.Host : $"{own.Host}_{own.Port}";
+        return string.Concat(name.Take(63).Where(letter => letter is not ('"' or '\\' or '\'')));
     }
 
     private static IEnumerable<string> AcknowledgerNames(TermRecord record) =>

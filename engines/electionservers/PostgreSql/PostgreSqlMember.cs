@@ -22,7 +22,8 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
     private const string ReadState = $"""
         SELECT pg_is_in_recovery() AS is_standby,
           current_setting('ham4db.leads', true) AS leads,
-          current_setting('synchronous_standby_names') AS names,
+          current_setting('synchronous_standby_names') AS names, current_setting('ham4db.names', true) AS given_names,
+          current_setting('primary_conninfo') AS conninfo, current_setting('primary_slot_name') AS slot,
           current_setting('primary_conninfo') <> '' OR EXISTS (SELECT FROM pg_stat_wal_receiver) AS has_source,
           EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
             AND wait_event IN ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream')) AS is_idle,
@@ -42,20 +43,20 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
     private State? _lastState;
 
     /// <inheritdoc/>
-    public async Task<ServerLook> LookAsync(long acted)
+    public async Task<ServerLook> LookAsync(VoterState state)
     {
-        State state;
+        State server;
         try
         {
-            state = await _session.LookAsync(ReadStateAsync);
+            server = await _session.LookAsync(ReadStateAsync);
         }
         catch (Exception e) when (e is DbException or TimeoutException)
         {
             return new(ServerRole.Down);
         }
 
-        _lastState = state with { Acted = acted };
-        var role = RoleOf(state);
+        _lastState = server with { Acted = state.Acted };
+        var role = state.IsEnrolled ? RoleOf(server) : ServerRole.Stray;
         if (role == ServerRole.Forked)
         {
             _notes.NoteFork();
@@ -64,9 +65,58 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
 
         // A standby that has restarted finds the end of its WAL by replaying it. One that may have received a marker
         // knows its term only when it has replayed that.
-        var hasBacklog = state.IsStandby && !state.IsIdle && !(state.Applied >= state.Received);
-        var isKnown = !hasBacklog || (state.Received is not null && state.Term >= acted);
-        return new(role, isKnown ? state.Log : null) { Backlog = hasBacklog ? new(state.Term, state.Applied) : null };
+        var hasBacklog = server.IsStandby && !server.IsIdle && !(server.Applied >= server.Received);
+        var isKnown = !hasBacklog || (server.Received is not null && server.Term >= state.Acted);
+        var link = Link.Parse(server.ConnInfo);
+        var isTermLink = state.RecordOf(state.Acted) is { } record && link == TermLink(record) with { IsStopped = link?.IsStopped == true };
+        return new(role, isKnown ? server.Log : null)
+        {
+            Backlog = hasBacklog ? new(server.Term, server.Applied) : null,
+            Process = $"{host.BootId} {host.ProcessId}",
+            Route = new(isTermLink ? null : link?.Address, Receives: link is { IsStopped: false }),
+            HasForeignLink = link is { IsStopped: false, Name: not CascadeName } && !isTermLink,
+        };
+    }
+
+    /// <summary>Gives the running process its present role through the files that end with it.</summary>
+    public async Task EnrollAsync(VoterState state)
+    {
+        if (host.ProcessId is null)
+        {
+            return;
+        }
+
+        var server = await _session.LookAsync(ReadStateAsync);
+        Dictionary<string, string> role = server.IsStandby
+            ? new() { ["primary_conninfo"] = server.ConnInfo, ["primary_slot_name"] = server.Slot }
+            : new()
+            {
+                ["ham4db.leads"] = $"{state.Acted}",
+                ["synchronous_standby_names"] = server.Names,
+                ["default_transaction_read_only"] = "off",
+            };
+        await ConfigureAsync(role, _settings.WriteInert);
+    }
+
+    /// <summary>Does nothing. The agent stores <see cref="OrdinarySettings"/>, which also works while the server is down.</summary>
+    public Task WithdrawAsync(VoterState state) => Task.CompletedTask;
+
+    /// <summary>The settings with which the server keeps its role without elections.</summary>
+    public Dictionary<string, string?> OrdinarySettings(VoterState state)
+    {
+        var record = state.RecordOf(state.Acted) ?? state.Records[^1];
+        var others = record.Rules.AcknowledgersOf(options.Name).Select(name => $"\"{OrdinaryName(record, name)}\"");
+
+        // Its standbys change their names one after the other.
+        var names = string.Join(", ", others.Concat(state.Duty == Duty.Lead ? AcknowledgerNames(record) : []));
+        var name = record.Rules.Find(options.Name) is null || state.Duty != Duty.Follow ? CascadeName : OrdinaryName(record, options.Name);
+        var link = new Link(state.Route.Source ?? TermLink(record).Address, name, !state.Route.Receives);
+        return new()
+        {
+            ["synchronous_standby_names"] = names.Length > 0 ? $"ANY {record.Rules.Acknowledgments} ({names})" : null,
+            ["primary_conninfo"] = record.Primary == options.Name ? null : link.ToConnInfo(options),
+            ["primary_slot_name"] = options.Slot.Length > 0 ? options.Slot : null,
+        };
     }
 
     /// <inheritdoc/>
@@ -130,7 +180,8 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
         state switch
         {
             _ when _notes.IsForked => ServerRole.Forked,
-            { Leads: not null } => state.IsOpen ? ServerRole.Open : ServerRole.Leading,
+            { Leads: not null, IsOverridden: true } => ServerRole.Stray,
+ { Leads: not null } => state.IsOpen ? ServerRole.Open : ServerRole.Leading,
             { IsStandby: true } => state.HasSource ? ServerRole.Following : ServerRole.Inert,
             _ => _notes.IsResuming ? ServerRole.Restarted : ServerRole.Forked,
         };
@@ -151,16 +202,33 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
             Term: marker >> 32 ?? 0,
             MarkedTimeline: marker & uint.MaxValue ?? timelines.Newest,
             timelines
-        );
+        )
+        {
+            Names = row["names"],
+            ConnInfo = row["conninfo"],
+            Slot = row["slot"],
+            IsOverridden = row["names"] != row["given_names"],
+        };
     }
 
     // Returns when this session has the settings, so that every later connection has them too.
-    private async Task ConfigureAsync(Dictionary<string, string> settings)
+    private async Task ConfigureAsync(Dictionary<string, string> settings, Action? beforeReload = null)
     {
         var processId = host.ProcessId ?? throw new IOException("The server does not run.");
         await _session.ExecuteAsync("SELECT 1");
         var version = Guid.NewGuid();
-        _settings.Give(processId, new Dictionary<string, string>(settings) { ["ham4db.version"] = $"{version}" });
+        _settings.Give(processId, new Dictionary<string, string>(settings) { ["ham4db.version"] = $"{version}", ["ham4db.names"] = settings.GetValueOrDefault("synchronous_standby_names", TermSettings.Nobody) });
+        beforeReload?.Invoke();
+
+        // ALTER SYSTEM would override these files, and outlast the process.
+        var overrides = await _session.QueryAsync(
+            $"SELECT DISTINCT name FROM pg_file_settings WHERE sourcefile LIKE '%/postgresql.auto.conf' AND name IN ('{string.Join("', '", TermSettings.Owned)}')"
+        );
+        foreach (var row in overrides)
+        {
+            await _session.ExecuteAsync($"ALTER SYSTEM RESET {row.First}");
+        }
+
         await _session.ExecuteAsync("SELECT pg_reload_conf()");
         await _session.UntilAsync(
             $"SELECT current_setting('ham4db.version', true) = '{version}'",
@@ -182,6 +250,15 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
     )
     {
         public long Acted { get; init; }
+
+        public string Names { get; init; } = "";
+
+        public string ConnInfo { get; init; } = "";
+
+        public string Slot { get; init; } = "";
+
+        // An operator has chosen other standbys, or none.
+        public bool IsOverridden { get; init; }
 
         private long End => IsStandby ? Math.Max(Received ?? 0, Applied) : Applied;
 

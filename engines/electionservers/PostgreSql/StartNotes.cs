@@ -33,10 +33,11 @@ public sealed class StartNotes(string folder, string dataFolder)
         new TermSettings(folder).Withdraw();
 
         // Every earlier shutdown, and so every cold backup, lies before the place at which this primary opened.
-        var opened = File.Exists(Leading) ? File.ReadAllText(Leading).Split(' ').Select(long.Parse).ToList() : null;
+        var note = File.Exists(Leading) ? Leading : Resuming;
+ var opened = File.Exists(note) ? File.ReadAllText(note).Split(' ').Select(long.Parse).ToList() : null;
         if (opened is [var timeline, var lsn] && shutdown?.Timeline == timeline && shutdown?.Lsn >= lsn)
         {
-            File.Move(Leading, Resuming, overwrite: true);
+            File.Move(note, Resuming, overwrite: true);
             return;
         }
 
@@ -50,7 +51,8 @@ public sealed class StartNotes(string folder, string dataFolder)
         File.Delete(Resuming);
     }
 
-    internal void ForgetLeading()
+    /// <summary>Makes the next start one as a standby.</summary>
+ public void ForgetLeading()
     {
         File.Delete(Leading);
         File.Delete(Resuming);
@@ -64,5 +66,6 @@ public sealed class StartNotes(string folder, string dataFolder)
         }
     }
 
-    internal void ForgetFork() => File.Delete(Forked);
+    /// <summary>Notes that the data has been replaced.</summary>
+ public void ForgetFork() => File.Delete(Forked);
 }

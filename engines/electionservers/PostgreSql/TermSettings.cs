@@ -19,11 +19,19 @@ public sealed class TermSettings(string folder)
         ["synchronous_standby_names"] = Nobody,
         ["default_transaction_read_only"] = "on",
         ["primary_conninfo"] = "",
-        ["restore_command"] = "",
+        ["primary_slot_name"] = "",
+        ["ham4db.names"] = Nobody,
+        ["ham4db.opened"] = "",
         ["ham4db.leads"] = "",
         ["ham4db.admits"] = "",
         ["ham4db.timelines"] = "",
     };
+
+    /// <summary>The settings that only the elections may choose.</summary>
+    public static IReadOnlyList<string> Owned { get; } = [.. Inert.Keys.Where(name => !name.Contains('.'))];
+
+    /// <summary>Whether servers start inert.</summary>
+    public bool IsInstalled => File.Exists(PathOf("inert.conf"));
 
     /// <summary>The lines that must end <c>postgresql.conf</c>. <c>ALTER SYSTEM</c> must not set what these files set.</summary>
     public IReadOnlyList<string> Includes =>
@@ -37,9 +45,18 @@ public sealed class TermSettings(string folder)
     /// <summary>Writes the settings with which every server starts.</summary>
     public void Install()
     {
-        Write("inert.conf", Inert);
+        WriteInert();
         Withdraw();
     }
+
+    /// <summary>Lets the server's other files decide again, from its next reload on.</summary>
+    public void Remove()
+    {
+        File.Delete(PathOf("inert.conf"));
+        File.Delete(Link);
+    }
+
+    internal void WriteInert() => Write("inert.conf", Inert);
 
     /// <summary>Detaches the settings from their process, whose ID a later one may get after a boot.</summary>
     internal void Withdraw() => PointAt(processId: 0);

@@ -28,6 +28,12 @@ internal sealed partial class MySqlSession
             await UseNewChannelAsync(how.Channel, cancellationToken);
         }
 
+        // The account of an elected term exists only on that term's primary.
+        if (how.Credentials is null && channel?.User.StartsWith("ham4db_link_", StringComparison.Ordinal) == true && options.ReplicationAccount is { } accountOf)
+        {
+            how = how with { Credentials = await accountOf(asked, cancellationToken) };
+        }
+
         if (channel is null || how.WasPrimary)
         {
             await withdrawFence(connection, cancellationToken);

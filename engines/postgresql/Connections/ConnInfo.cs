@@ -198,6 +198,10 @@ internal sealed class ConnInfo
             : this;
     }
 
+    /// <summary>Only an agent may let a standby acknowledge a term's commits, because a manager's change can arrive late.</summary>
+    public ConnInfo WithoutTermName() =>
+        ApplicationName.Split('_') is ["ham4db", [>= '0' and <= '9', ..], _, ..] ? Without("application_name") : this;
+
     private ConnInfo Without(string name) => new(_settings.Where(s => s.Key != name));
 
     // Of several hosts only the first is kept: the others would be connected to in its place.

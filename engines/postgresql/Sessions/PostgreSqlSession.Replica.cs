@@ -148,7 +148,7 @@ internal sealed partial class PostgreSqlSession
         facts.PrimaryConnInfo.Left.FirstOrDefault(left => left.Source == source).Position;
 
     private Task SetSourceAsync(ConnInfo settings, CancellationToken cancellationToken) =>
-        SetAsync("primary_conninfo", settings.ToString(), cancellationToken);
+        SetAsync("primary_conninfo", settings.WithoutTermName().ToString(), cancellationToken);
 
     private async Task TryKeepSlotAsync(InstanceKey source, string slot, CancellationToken cancellationToken)
     {

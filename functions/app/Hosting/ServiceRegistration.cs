@@ -43,6 +43,7 @@ public static class ServiceRegistration
         services.AddSingleton(provider =>
             MySqlEngineSettings.From(options, provider.GetRequiredService<AllowList>()) with
             {
+                ReplicationAccount = (source, cancellationToken) => provider.GetRequiredService<ReplicationCredentialSource>().FindConfiguredAsync(source, cancellationToken),
                 ReplicationAddress = (source, cancellationToken) =>
                     provider.GetRequiredService<ReplicationNames>().ForReplicasAsync(source, cancellationToken),
                 ChooseChannel = (key, channels, cancellationToken) =>

@@ -7,7 +7,7 @@ internal sealed class ModelAdapter(Run run, ModelHost host, Func<bool> isAlive) 
 
     private ModelServer Server => host.Server;
 
-    public async Task<ServerLook> LookAsync(long acted)
+    public async Task<ServerLook> LookAsync(VoterState state)
     {
         await run.PassTimeAsync(isAlive);
         _lookedAt = Server.Process;
@@ -24,6 +24,10 @@ internal sealed class ModelAdapter(Run run, ModelHost host, Func<bool> isAlive) 
             Retention = hasRetention ? $"{Server.Boot}" : null,
         };
     }
+
+    public Task EnrollAsync(VoterState state) => Task.CompletedTask;
+
+    public Task WithdrawAsync(VoterState state) => Task.CompletedTask;
 
     public async Task SealAsync()
     {
@@ -68,7 +72,7 @@ internal sealed class ModelAdapter(Run run, ModelHost host, Func<bool> isAlive) 
         return response;
     }
 
-    public Task FollowAsync(TermRecord record)
+    public Task FollowAsync(TermRecord record, ReplicaRoute route)
     {
         var acknowledges = record.Rules.AcknowledgersOf(record.Primary).Contains(host.Name);
         return ChangeAsync($"follows {record.Term}", () => Server.Link(record.Primary, record.Term, acknowledges));

@@ -121,12 +121,12 @@ internal sealed class Run
             Id = host.File.Id,
             Log = host.Server.Log.Position,
         });
-        var first = Planner.First(rules, new Survey(reports));
+        var first = Planner.First(rules, Hosts[0].Name, new Survey(reports), Guid.Empty);
         Judge.SeeRecord(first, isForced: false);
         foreach (var host in Hosts)
         {
             host.StartAgent();
-            Clock.Start(() => host.Agent!.AssignAsync(first, [], settled: 0));
+            Clock.Start(async () => await host.Agent!.EnrollAsync(first, (await host.Agent.LookAsync())!.Ticket));
             Clock.Start(() => ServeAsync(host.Server));
         }
 

@@ -159,7 +159,7 @@ public sealed class ContractTests
         await primary.KillAsync();
 
         await follower.Adapter.SealAsync();
-        var before = await follower.Adapter.LookAsync(acted: 1);
+        var before = await follower.Adapter.LookAsync(Servers.Enrolled(acted: 1));
         Assert.DoesNotContain(ids[0], await follower.ReadIdsAsync());
         await follower.CrashAndStartAsync();
         await follower.EndAdapterAsync();

@@ -77,12 +77,12 @@ public sealed class EngineContractTests
         foreach (var follower in new[] { overtaken, ahead })
         {
             await UntilAsync(async () =>
-                await follower.Adapter.LookAsync(acted: 1) == new ServerLook(ServerRole.Forked)
+                await follower.Adapter.LookAsync(Servers.Enrolled(acted: 1)) == new ServerLook(ServerRole.Forked)
             );
             await follower.CrashAndStartAsync();
             await follower.EndAdapterAsync();
             await UntilAsync(async () =>
-                await follower.Adapter.LookAsync(acted: 1) == new ServerLook(ServerRole.Forked)
+                await follower.Adapter.LookAsync(Servers.Enrolled(acted: 1)) == new ServerLook(ServerRole.Forked)
             );
         }
     }
@@ -198,6 +198,6 @@ public sealed class EngineContractTests
         await primary.Node.StartAsync(Token);
 
         await AssertUnconfirmedAsync(primary.TryInsertAsync());
-        Assert.Equal(new(ServerRole.Forked), await primary.Adapter.LookAsync(acted: 1));
+        Assert.Equal(new(ServerRole.Forked), await primary.Adapter.LookAsync(Servers.Enrolled(acted: 1)));
     }
 }

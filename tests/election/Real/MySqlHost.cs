@@ -6,7 +6,7 @@ using MySqlConnector;
 
 namespace Ham4Db.Election.Tests.Real;
 
-internal sealed class MySqlHost(Topology topology, DatabaseServer server, Guid cluster, Func<string, RealHost> peerOf)
+internal sealed class MySqlHost(Topology topology, DatabaseServer server, Func<string, RealHost> peerOf)
     : RealHost($"db{server.ServerNumber}", server, peerOf)
 {
     private const string AgentUser = "agent";
@@ -49,8 +49,7 @@ internal sealed class MySqlHost(Topology topology, DatabaseServer server, Guid c
         };
         Assert.SkipWhen(options.WhyUnavailable is not null, options.WhyUnavailable ?? "");
         var topology = await Topology.StartAsync(options, Eventually.Token);
-        var cluster = Guid.NewGuid();
-        return (topology, [.. topology.Servers.Select(server => new MySqlHost(topology, server, cluster, peerOf))]);
+        return (topology, [.. topology.Servers.Select(server => new MySqlHost(topology, server, peerOf))]);
     }
 
     public override async Task PrepareAsync()
@@ -74,7 +73,7 @@ internal sealed class MySqlHost(Topology topology, DatabaseServer server, Guid c
         return connection;
     }
 
-    protected override IMemberServer CreateAdapter() => new MySqlMember(Options, cluster, server.Folder, this);
+    protected override IMemberServer CreateAdapter() => new MySqlMember(Options, server.Folder, this);
 
     protected override DbConnection CreateApplicationConnection() =>
         new MySqlConnection(AddressFor(topology.AppUser, topology.AppPassword));

@@ -81,7 +81,7 @@ internal sealed class RealCluster : IAsyncDisposable
         }
 
         _lastDecision = text;
-        Assert.False(decision is Finish { MayLoseCommits: true }, "The election has reported a possible loss.");
+        Assert.False(decision is Finish { Record.MayLoseCommits: true }, "The election has reported a possible loss.");
         return decision;
     }
 
@@ -165,8 +165,8 @@ internal sealed class RealCluster : IAsyncDisposable
             look = await _pass.LookAsync(Rules);
             return Rules.Voters().All(look.Runs);
         });
-        var first = Planner.First(Rules, look);
-        await Task.WhenAll(_agents.Values.Select(agent => agent.AssignAsync(first, [], settled: 0)));
+        var first = Planner.First(Rules, Rules.Voters().First(), look, Guid.NewGuid());
+        await Task.WhenAll(_agents.Select(agent => agent.Value.EnrollAsync(first, look.Of(agent.Key)!.Ticket)));
         await BeginTermAsync(new(Rules));
         await AssertWholeAsync();
     }

@@ -28,12 +28,15 @@ internal sealed class Servers : IAsyncDisposable
         }
     }
 
+    /// <summary>The file of an agent that has no duty.</summary>
+    public static VoterState Enrolled(long acted) => new() { Id = "", IsEnrolled = true, Charter = new(0, Guid.Parse("3e11fa47-71ca-11e1-9e33-c80aa9429562")), Acted = acted };
+
     /// <summary>Waits until a server has applied everything and can tell the end of its log.</summary>
     public static async Task<ServerLook> LookAsync(RealHost host)
     {
         ServerLook look = new(ServerRole.Down);
         await Eventually.UntilAsync(async () =>
-            (look = await host.Adapter.LookAsync(acted: 0)) is { Log: not null, Backlog: null }
+            (look = await host.Adapter.LookAsync(Servers.Enrolled(acted: 0))) is { Log: not null, Backlog: null }
         );
         return look;
     }
@@ -45,7 +48,7 @@ internal sealed class Servers : IAsyncDisposable
         await follower.Adapter.SealAsync();
         await LookAsync(follower);
         await Eventually.UntilAsync(async () => await follower.Adapter.AskSourceAsync(record) is not null);
-        await follower.Adapter.FollowAsync(record);
+        await follower.Adapter.FollowAsync(record, ReplicaRoute.Direct);
     }
 
     public static Task UntilReplicatedAsync(RealHost primary, TermRecord record) =>

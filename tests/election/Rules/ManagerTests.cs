@@ -59,6 +59,7 @@ public sealed class ManagerTests
         var state = new VoterState
         {
             Id = "db2",
+ IsEnrolled = true,
             Promised = 2,
             Records = [First, Record(term: 2, "db2")],
         };
@@ -83,6 +84,10 @@ public sealed class ManagerTests
 
         public Task<Report?> PromiseAsync(long term, bool keepsLeading, Ticket ticket) =>
             throw new NotSupportedException();
+
+        public Task<Report?> EnrollAsync(TermRecord record, Ticket ticket) => throw new NotSupportedException();
+
+        public Task<Report?> WithdrawAsync(long charter) => throw new NotSupportedException();
 
         public Task<Report?> LeadAsync(long term) => throw new NotSupportedException();
 

@@ -27,6 +27,7 @@ internal static class Samples
         {
             Name = name,
             Id = name,
+ IsEnrolled = true,
             Promised = records[^1].Term,
             Settled = records[0].Term,
             Records = records,

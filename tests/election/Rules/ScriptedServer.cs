@@ -13,8 +13,12 @@ internal sealed class ScriptedServer(ServerRole role, Position log) : IMemberSer
 
     public string? Retention { get; init; }
 
-    public Task<ServerLook> LookAsync(long acted) =>
+    public Task<ServerLook> LookAsync(VoterState state) =>
         Task.FromResult(new ServerLook(_role, log) { Backlog = Backlog, Retention = Retention });
+
+    public Task EnrollAsync(VoterState state) => Task.CompletedTask;
+
+    public Task WithdrawAsync(VoterState state) => Task.CompletedTask;
 
     public Task SealAsync() => ChangeAsync("seal", ServerRole.Inert);
 
@@ -32,7 +36,7 @@ internal sealed class ScriptedServer(ServerRole role, Position log) : IMemberSer
 
     public Task<SourceLook?> AskSourceAsync(TermRecord record) => Task.FromResult(Source);
 
-    public Task FollowAsync(TermRecord record) => ChangeAsync("follow", ServerRole.Following);
+    public Task FollowAsync(TermRecord record, ReplicaRoute route) => ChangeAsync("follow", ServerRole.Following);
 
     public Task RebuildAsync(TermRecord record, CancellationToken cancellationToken) => ChangeAsync("rebuild", _role);
 

@@ -10,6 +10,7 @@ public sealed class VoterTests
     private static readonly VoterState Assigned = new()
     {
         Id = "db2",
+ IsEnrolled = true,
         Promised = 2,
         Records = [Led],
     };
@@ -20,7 +21,7 @@ public sealed class VoterTests
     [Fact]
     public async Task A_record_for_another_agent_on_its_host_is_refused()
     {
-        using var voter = VoterOf(new() { Id = "reinstalled" }, new(ServerRole.Inert, Base));
+        using var voter = VoterOf(new() { Id = "reinstalled", IsEnrolled = true }, new(ServerRole.Inert, Base));
 
         Assert.Null(await voter.AssignAsync(Led, [], settled: 1));
     }

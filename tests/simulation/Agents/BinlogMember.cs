@@ -73,7 +73,7 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
     public override Task DonateAsync(TermRecord record) => ChangeAsync(what: null, () => _server.LinkAccounts.Add($"fetch_{record.Term}"));
 
     public override Task FetchAsync(TermRecord record) =>
-        ChangeAsync($"fetches from {record.Donor!.Name}", () => Link(record.Donor.Host, $"fetch_{record.Term}", acknowledges: false, Route.Direct));
+        ChangeAsync($"fetches from {record.Donor!.Name}", () => Link(record.Donor.Host, $"fetch_{record.Term}", acknowledges: false, ReplicaRoute.Direct));
 
     public override async Task LeadAsync(TermRecord record)
     {
@@ -139,7 +139,7 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
         await ChangeAsync("pauses the writes", () => _server.SetReadOnly(true));
     }
 
-    public override Task FollowAsync(TermRecord record, Route route) =>
+    public override Task FollowAsync(TermRecord record, ReplicaRoute route) =>
         ChangeAsync(
             $"follows term {record.Term}",
             () => Link(HostOf(record, route), route.Source is null ? $"link_{record.Term}" : Ordinary, route.Source is null && record.Rules.AcknowledgersOf(record.Primary).Contains(Name), route)
@@ -194,7 +194,7 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
         others.ForEach(_server.Senders.Close);
     }
 
-    private void Link(string source, string? account, bool acknowledges, Route route)
+    private void Link(string source, string? account, bool acknowledges, ReplicaRoute route)
     {
         _actedOn = _server.Process;
         _server.ChangeSource(source);

@@ -120,7 +120,7 @@ internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent
             _server.SetStandbyNames(PostgreSqlServer.Nobody);
         });
 
-    public override Task FollowAsync(TermRecord record, Route route) =>
+    public override Task FollowAsync(TermRecord record, ReplicaRoute route) =>
         ChangeAsync($"follows term {record.Term}", () =>
             _server.SetSource(HostOf(record, route), !route.Receives, route.Source is null ? NameOf(record, Name) : "ham4db_cascade"));
 

@@ -61,7 +61,7 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
 
     public abstract Task PauseAsync(TermRecord record);
 
-    public abstract Task FollowAsync(TermRecord record, Route route);
+    public abstract Task FollowAsync(TermRecord record, ReplicaRoute route);
 
     public async Task<SourceLook?> AskSourceAsync(TermRecord record)
     {
@@ -72,7 +72,7 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
         return reply.Value;
 
         SourceLook? Answer() =>
-            source.LedTerm == record.Term ? new(new(record.Term, source.Log.Count), CanFollow(source, record), source.IsWritable) : null;
+            source.LedTerm == record.Term ? new(new(record.Term, source.Log.Count), CanFollow(source, record), source.IsWritable && source.Senders.Links.Exists(link => source is WalServer wal ? wal.WaitsFor(link) : link.Acknowledges)) : null;
     }
 
     public Task RebuildAsync(TermRecord record, CancellationToken cancellationToken) => throw new NotSimulatedException("A rebuild by the agent");
@@ -81,7 +81,7 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
 
     protected abstract bool CanFollow(Server source, TermRecord record);
 
-    protected static string HostOf(TermRecord record, Route route) =>
+    protected static string HostOf(TermRecord record, ReplicaRoute route) =>
         route.Source is { } address ? address[..address.LastIndexOf(':')] : record.Rules.Find(record.Primary)!.Host;
 
     /// <summary>Whether a statement gets a response. The agent sees a suspension without asking.</summary>

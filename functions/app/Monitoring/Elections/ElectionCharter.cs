@@ -64,7 +64,10 @@ public sealed class ElectionCharter(
         Obstacle = driver.FindLink(topology) is null ? "The configuration names no replication account." : obstacles.FirstOrDefault(obstacle => obstacle is not null);
         if (Obstacle is null)
         {
-            var first = Planner.First(rules, $"{state.Term!.Key}", seen, Guid.Parse(random.NewId()));
+            var first = Planner.First(rules, $"{state.Term!.Key}", seen, Guid.Parse(random.NewId())) with
+            {
+                Cascaded = [.. topology.Members.Keys.Where(key => topology.DepthOf(key) > 1).Select(key => $"{key}")],
+            };
             await cluster.SignalAsync(client, ClusterOperations.SetElections, new SetElections(state.Epoch, StoredElection.Of(first)), cancellationToken);
         }
     }

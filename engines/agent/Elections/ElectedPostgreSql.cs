@@ -1,0 +1,155 @@
+using System.Text;
+using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Commands;
+using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Parsing;
+using Ham4Db.Agent.PostgreSql;
+using Ham4Db.Agent.Rebuilding;
+using Ham4Db.Election.Agents;
+using Ham4Db.ElectionServers;
+using Ham4Db.ElectionServers.PostgreSql;
+using Npgsql;
+
+namespace Ham4Db.Agent.Elections;
+
+/// <summary>PostgreSQL in elections.</summary>
+internal sealed class ElectedPostgreSql(AgentOptions options, DatabasePrograms programs, VoterFile file, OperationDesk desk, ServerProcess process, ILogger logger)
+    : ElectedServer(options, file, desk, process, logger)
+{
+    private readonly AgentOptions _options = options;
+    private readonly PostgreSqlServer _server = new(options, programs);
+    private readonly string _folder = PostgreSqlStart.FolderIn(options.StateFolder);
+    private bool _isPrepared;
+
+    private DatabaseOptions Database => _options.Database;
+
+    private string MainFile => new ServerConfiguration(Database, _options.StateFolder).File ?? Path.Combine(Database.DataFolder, "postgresql.conf");
+
+    // The link that the server had before its agent took it over, as lines of postgresql.conf.
+    private string OrdinaryFile => Path.Combine(_folder, "ordinary.conf");
+
+    public override async Task<string?> WhyNotEnrollAsync()
+    {
+        try
+        {
+            File.OpenHandle(MainFile, FileMode.Open, FileAccess.Write).Dispose();
+            return await _server.SqlAsync("SHOW is_superuser", CancellationToken.None) == "on" ? null : "Its account must be a superuser.";
+        }
+        catch (Exception exception) when (exception is ActionFailedException or IOException or UnauthorizedAccessException)
+        {
+            return exception.Message;
+        }
+    }
+
+    public override async Task EnrollAsync(VoterState state)
+    {
+        var files = new TermSettings(_folder);
+        Folders.CreatePrivate(_folder);
+        if (!files.IsInstalled)
+        {
+            DurableFile.Write(OrdinaryFile, Encoding.UTF8.GetBytes(string.Join('\n', ReadOrdinary().Select(one => SettingFiles.LineOf(one.Key, one.Value)))), DurableFile.Private);
+        }
+
+        // The last line of the file wins.
+        var lines = await File.ReadAllLinesAsync(MainFile, Encoding.Latin1);
+        if (!lines.TakeLast(files.Includes.Count).SequenceEqual(files.Includes))
+        {
+            var text = string.Concat(lines.Where(line => !files.Includes.Contains(line)).Concat(files.Includes).Select(line => line + "\n"));
+            DurableFile.Write(MainFile, Encoding.Latin1.GetBytes(text), File.GetUnixFileMode(MainFile));
+        }
+
+        await ConnectAsync(state);
+        await Adapter.EnrollAsync(state);
+        if (!files.IsInstalled)
+        {
+            files.Install();
+        }
+    }
+
+    public override async Task WithdrawAsync(VoterState state)
+    {
+        var files = new TermSettings(_folder);
+        await ConnectAsync(state);
+        if (files.IsInstalled)
+        {
+            _server.Settings.Set(((PostgreSqlMember)Adapter).OrdinarySettings(state));
+            files.Remove();
+            new StartNotes(_folder, Database.DataFolder).ForgetLeading();
+            ForgetData();
+        }
+
+        if (ProcessId is not null)
+        {
+            await programs.DoAsync("pg_ctl", ["reload", "-D", Database.DataFolder, "-s"], progress: null, CancellationToken.None);
+        }
+    }
+
+    public override Task SealAsync()
+    {
+        _isPrepared = false;
+        return base.SealAsync();
+    }
+
+    public override void ForgetData()
+    {
+        if (Directory.Exists(_folder))
+        {
+            new StartNotes(_folder, Database.DataFolder).ForgetFork();
+        }
+    }
+
+    protected override Task<IMemberServer> CreateAdapterAsync(string member, StoredLink link)
+    {
+        var own = new TermSettings(_folder).IsInstalled ? new SettingFiles(_folder, OrdinaryFile).ReadMain() : ReadOrdinary();
+        var connection = StandbySettings.Connection(_options, new(), own.GetValueOrDefault("primary_conninfo", ""), sources: "");
+        var slot = own.GetValueOrDefault("primary_slot_name", "");
+        var postmaster = Postmaster.Read(Database.DataFolder);
+        var local = new NpgsqlConnectionStringBuilder
+        {
+            Host = Database.SocketFolder.Length > 0 ? Database.SocketFolder : postmaster.SocketFolder ?? "/var/run/postgresql",
+            Port = postmaster.Port ?? Database.Port,
+            Username = Database.ManagerUser.Length > 0 ? Database.ManagerUser : Environment.UserName,
+            Database = "postgres",
+            Passfile = Database.PassFile.Length > 0 ? Database.PassFile : null,
+            ApplicationName = "ham4db-agent",
+            Options = ConnInfo.SessionOptions,
+        };
+        var settings = new MemberOptions(member, local.ConnectionString, link.User, link.Password)
+        {
+            // The password file of a host that has not joined may lack the managers' account.
+            LinkOptions = ConnInfoParser.Parse(connection).Where(one => one.Key != "password" && (one.Key != "passfile" || IsJoined)).ToDictionary(),
+            Slot = slot.Length == 0 && IsJoined ? StandbySettings.NewSlot(_options) : slot,
+        };
+        return Task.FromResult<IMemberServer>(new PostgreSqlMember(settings, _folder, Database.DataFolder, this));
+    }
+
+    private bool IsJoined => _options.HostFolder.Length > 0;
+
+    // This covers a start that bypasses the server's service, unless it follows the crash at once.
+    protected override void WhileDown(VoterState state)
+    {
+        if (state.IsEnrolled && !_isPrepared)
+        {
+            PostgreSqlStart.Prepare(_options);
+            _isPrepared = true;
+        }
+    }
+
+    protected override async Task<bool> StopServerAsync(TimeSpan timeout)
+    {
+        await programs.TryAsync("pg_ctl", ["stop", "-D", Database.DataFolder, "-m", "fast", "-w", "-s"], timeout, CancellationToken.None);
+        return ProcessId is null;
+    }
+
+    protected override async Task KillServerAsync()
+    {
+        await _server.StopHardAsync(CancellationToken.None);
+        ProcessTable.KillBackends(Database.DataFolder);
+    }
+
+    protected override Task StartServerAsync() => _server.StartAsync(progress: null, CancellationToken.None);
+
+    private Dictionary<string, string> ReadOrdinary() =>
+        _server.Settings.Read().Where(setting => setting.Key is "primary_conninfo" or "primary_slot_name").ToDictionary();
+}
