@@ -159,8 +159,18 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
         );
 
     /// <summary>Sends an agent one request of an election.</summary>
-    public Task<BallotAnswer> VoteAsync(AgentAddress agent, Ballot ballot, TimeSpan timeout, CancellationToken cancellationToken) =>
-        CallAsync(agent, timeout, (client, call) => client.VoteAsync(ballot, cancellationToken: call).ResponseAsync, cancellationToken);
+    public Task<BallotAnswer> VoteAsync(
+        AgentAddress agent,
+        Ballot ballot,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            agent,
+            timeout,
+            (client, call) => client.VoteAsync(ballot, cancellationToken: call).ResponseAsync,
+            cancellationToken
+        );
 
     /// <summary>Offers an agent the start or the end of a pause, or only reads if there is no content.</summary>
     /// <returns>The one that the agent has.</returns>

@@ -32,7 +32,8 @@ public sealed record ClusterRules(
 
     /// <summary>Whether other rules differ at most in their revision.</summary>
     public bool AreSameAs(ClusterRules other) =>
-        (Acknowledgments, AcrossZones) == (other.Acknowledgments, other.AcrossZones) && Members.SequenceEqual(other.Members);
+        (Acknowledgments, AcrossZones) == (other.Acknowledgments, other.AcrossZones)
+        && Members.SequenceEqual(other.Members);
 
     /// <summary>The member with this name, or null.</summary>
     public Member? Find(string name) => Members.FirstOrDefault(member => member.Name == name);
@@ -41,7 +42,11 @@ public sealed record ClusterRules(
     public IEnumerable<string> AcknowledgersOf(string primary) =>
         Find(primary) is { Votes: true } leader
             ? Members
-                .Where(member => member is { Votes: true, Acknowledges: true } && member != leader && !(AcrossZones && member.Zone == leader.Zone))
+                .Where(member =>
+                    member is { Votes: true, Acknowledges: true }
+                    && member != leader
+                    && !(AcrossZones && member.Zone == leader.Zone)
+                )
                 .Select(member => member.Name)
             : [];
 

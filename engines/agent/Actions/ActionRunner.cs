@@ -18,8 +18,8 @@ internal sealed class ActionRunner(
     IdentityCheck identity,
     RestartGate restarts,
     PauseFile pause,
- VoterFile voter,
- VoterHost votes,
+    VoterFile voter,
+    VoterHost votes,
     ILogger logger,
     IHostApplicationLifetime lifetime,
     TimeProvider time
@@ -88,7 +88,14 @@ internal sealed class ActionRunner(
     }
 
     private static bool ChangesRole(Action action) =>
-        action is Action.Fence or Action.Demote or Action.Hold or Action.Resume or Action.Failover or Action.Switchover or Action.SetRole;
+        action
+            is Action.Fence
+                or Action.Demote
+                or Action.Hold
+                or Action.Resume
+                or Action.Failover
+                or Action.Switchover
+                or Action.SetRole;
 
     private static RpcException Rpc(Refusal refusal) => new(new Status(refusal.Status, refusal.Message));
 
@@ -117,7 +124,10 @@ internal sealed class ActionRunner(
 
         if (voter.IsEnrolled && ChangesRole(request.Action))
         {
-            return new(StatusCode.FailedPrecondition, "The agents of this cluster elect its primary, and only they change a server's role.");
+            return new(
+                StatusCode.FailedPrecondition,
+                "The agents of this cluster elect its primary, and only they change a server's role."
+            );
         }
 
         if (request.LeaseId.Length > 0 && !leases.Lasts(request.LeaseId))
@@ -171,8 +181,12 @@ internal sealed class ActionRunner(
         {
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping);
             var work = Task.Run(
-                () => request.Action is Action.Install or Action.Build ? votes.ReplaceDataAsync(() => DoAsync(request, stop.Token)) : DoAsync(request, stop.Token),
-                stop.Token);
+                () =>
+                    request.Action is Action.Install or Action.Build
+                        ? votes.ReplaceDataAsync(() => DoAsync(request, stop.Token))
+                        : DoAsync(request, stop.Token),
+                stop.Token
+            );
             await Task.WhenAny(work, canceled);
             if (canceled.IsCompleted)
             {

@@ -40,7 +40,7 @@ internal class StateStore
         _drill = Path.Combine(folder, "drill.json");
         _pause = Path.Combine(folder, PauseName);
         _voter = Path.Combine(folder, VoterName);
-_test = Path.Combine(folder, ".write-test");
+        _test = Path.Combine(folder, ".write-test");
         _reserved = [_state, _lease, _term, _drill, _pause, _voter];
         _reserve = new(folder, _reserved.Length);
         if (!Directory.Exists(folder))

@@ -33,15 +33,31 @@ internal sealed class ElectedMySql(
     private bool RunsEvents =>
         Database.MySql.IsMariaDb
         && helper is not null
-        && StartOptions.ReadFiles(isMariaDb: true, except: Path.Combine(OptionFolders.Choose("mariadb") ?? "", InertFile)).GetValueOrDefault("event_scheduler")?.ToUpperInvariant() is "ON" or "1";
+        && StartOptions
+            .ReadFiles(isMariaDb: true, except: Path.Combine(OptionFolders.Choose("mariadb") ?? "", InertFile))
+            .GetValueOrDefault("event_scheduler")
+            ?.ToUpperInvariant()
+            is "ON"
+                or "1";
 
     public static string InertOptions(bool stopsEvents) =>
-        string.Join('\n', ["# Written by Ham4Db. The agent gives this server its role after each start.", "[mysqld]", .. MySqlMember.InertStart, stopsEvents ? "event-scheduler=OFF\n" : ""]);
+        string.Join(
+            '\n',
+            [
+                "# Written by Ham4Db. The agent gives this server its role after each start.",
+                "[mysqld]",
+                .. MySqlMember.InertStart,
+                stopsEvents ? "event-scheduler=OFF\n" : "",
+            ]
+        );
 
     /// <summary>Runs before the server's service stops it.</summary>
     public static async Task BeforeStopAsync(AgentOptions options)
     {
-        if (DataLock.FindHolder(options.Database.DataFolder) is { Alive: true, Pid: var pid } && !await StopHook.PrepareAsync(new("", ConnectionOf(options.Database), "", "")))
+        if (
+            DataLock.FindHolder(options.Database.DataFolder) is { Alive: true, Pid: var pid }
+            && !await StopHook.PrepareAsync(new("", ConnectionOf(options.Database), "", ""))
+        )
         {
             ProcessTable.Kill(pid, ProcessTable.Find(pid)?.StartTicks ?? 0);
         }
@@ -52,11 +68,17 @@ internal sealed class ElectedMySql(
         try
         {
             var grants = (await server.QueryAsync("SHOW GRANTS", CancellationToken.None)).ConvertAll(row => row[0]);
-            var mayAdmit = grants.Exists(grant => grant.Contains(" ON *.* ", StringComparison.Ordinal) && grant.EndsWith("WITH GRANT OPTION", StringComparison.Ordinal));
+            var mayAdmit = grants.Exists(grant =>
+                grant.Contains(" ON *.* ", StringComparison.Ordinal)
+                && grant.EndsWith("WITH GRANT OPTION", StringComparison.Ordinal)
+            );
             var start = StartOptions.ReadAll(ProcessId ?? 0, Database.DataFolder, Database.MySql.IsMariaDb);
-            var startsInert = !StartOptions.Acknowledge(start) && (start.GetValueOrDefault("slave_start") ?? start.GetValueOrDefault("replica_start")) == "OFF";
+            var startsInert =
+                !StartOptions.Acknowledge(start)
+                && (start.GetValueOrDefault("slave_start") ?? start.GetValueOrDefault("replica_start")) == "OFF";
             return !mayAdmit ? $"Its account '{server.User}' needs ALL PRIVILEGES WITH GRANT OPTION."
-                : !startsInert && helper is null ? $"Its server needs these options in my.cnf: {string.Join(", ", MySqlMember.InertStart)}."
+                : !startsInert && helper is null
+                    ? $"Its server needs these options in my.cnf: {string.Join(", ", MySqlMember.InertStart)}."
                 : null;
         }
         catch (ActionFailedException exception)
@@ -65,7 +87,8 @@ internal sealed class ElectedMySql(
         }
     }
 
-    public override Task EnrollAsync(VoterState state) => AskHelperAsync(new() { Step = SetupStep.SetupStartInert, Confirmed = RunsEvents });
+    public override Task EnrollAsync(VoterState state) =>
+        AskHelperAsync(new() { Step = SetupStep.SetupStartInert, Confirmed = RunsEvents });
 
     public override async Task WithdrawAsync(VoterState state)
     {
@@ -78,16 +101,27 @@ internal sealed class ElectedMySql(
     {
         if (helper is not null && ProcessId is not null && await WhyNotEnrollAsync() is not null)
         {
-            await AskHelperAsync(new() { Step = SetupStep.SetupAdmitVoter, Agent = new() { User = server.User, Password = Database.MySql.Password } });
+            await AskHelperAsync(
+                new()
+                {
+                    Step = SetupStep.SetupAdmitVoter,
+                    Agent = new() { User = server.User, Password = Database.MySql.Password },
+                }
+            );
         }
 
-        var settings = new MemberOptions(member, ConnectionOf(Database), link.User, link.Password) { LinkOptions = link.Tls, RunsEvents = RunsEvents };
+        var settings = new MemberOptions(member, ConnectionOf(Database), link.User, link.Password)
+        {
+            LinkOptions = link.Tls,
+            RunsEvents = RunsEvents,
+        };
         return new MySqlMember(settings, _options.StateFolder, this);
     }
 
     protected override Task<bool> StopServerAsync(TimeSpan timeout) => Task.FromResult(false);
 
-    protected override Task KillServerAsync() => ProcessId is { } pid ? server.KillAsync(pid, CancellationToken.None) : Task.CompletedTask;
+    protected override Task KillServerAsync() =>
+        ProcessId is { } pid ? server.KillAsync(pid, CancellationToken.None) : Task.CompletedTask;
 
     protected override Task StartServerAsync() => server.StartAsync(CancellationToken.None);
 
@@ -104,7 +138,10 @@ internal sealed class ElectedMySql(
 
     private async Task AskHelperAsync(SetupRequest request)
     {
-        if (helper is not null && await helper.RunAsync(request, CancellationToken.None) is { Problems: [var problem, ..] })
+        if (
+            helper is not null
+            && await helper.RunAsync(request, CancellationToken.None) is { Problems: [var problem, ..] }
+        )
         {
             throw new ActionFailedException(problem);
         }

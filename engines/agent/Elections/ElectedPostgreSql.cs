@@ -14,8 +14,14 @@ using Npgsql;
 namespace Ham4Db.Agent.Elections;
 
 /// <summary>PostgreSQL in elections.</summary>
-internal sealed class ElectedPostgreSql(AgentOptions options, DatabasePrograms programs, VoterFile file, OperationDesk desk, ServerProcess process, ILogger logger)
-    : ElectedServer(options, file, desk, process, logger)
+internal sealed class ElectedPostgreSql(
+    AgentOptions options,
+    DatabasePrograms programs,
+    VoterFile file,
+    OperationDesk desk,
+    ServerProcess process,
+    ILogger logger
+) : ElectedServer(options, file, desk, process, logger)
 {
     private readonly AgentOptions _options = options;
     private readonly PostgreSqlServer _server = new(options, programs);
@@ -24,7 +30,9 @@ internal sealed class ElectedPostgreSql(AgentOptions options, DatabasePrograms p
 
     private DatabaseOptions Database => _options.Database;
 
-    private string MainFile => new ServerConfiguration(Database, _options.StateFolder).File ?? Path.Combine(Database.DataFolder, "postgresql.conf");
+    private string MainFile =>
+        new ServerConfiguration(Database, _options.StateFolder).File
+        ?? Path.Combine(Database.DataFolder, "postgresql.conf");
 
     // The link that the server had before its agent took it over, as lines of postgresql.conf.
     private string OrdinaryFile => Path.Combine(_folder, "ordinary.conf");
@@ -34,9 +42,12 @@ internal sealed class ElectedPostgreSql(AgentOptions options, DatabasePrograms p
         try
         {
             File.OpenHandle(MainFile, FileMode.Open, FileAccess.Write).Dispose();
-            return await _server.SqlAsync("SHOW is_superuser", CancellationToken.None) == "on" ? null : "Its account must be a superuser.";
+            return await _server.SqlAsync("SHOW is_superuser", CancellationToken.None) == "on"
+                ? null
+                : "Its account must be a superuser.";
         }
-        catch (Exception exception) when (exception is ActionFailedException or IOException or UnauthorizedAccessException)
+        catch (Exception exception)
+            when (exception is ActionFailedException or IOException or UnauthorizedAccessException)
         {
             return exception.Message;
         }
@@ -48,14 +59,22 @@ internal sealed class ElectedPostgreSql(AgentOptions options, DatabasePrograms p
         Folders.CreatePrivate(_folder);
         if (!files.IsInstalled)
         {
-            DurableFile.Write(OrdinaryFile, Encoding.UTF8.GetBytes(string.Join('\n', ReadOrdinary().Select(one => SettingFiles.LineOf(one.Key, one.Value)))), DurableFile.Private);
+            DurableFile.Write(
+                OrdinaryFile,
+                Encoding.UTF8.GetBytes(
+                    string.Join('\n', ReadOrdinary().Select(one => SettingFiles.LineOf(one.Key, one.Value)))
+                ),
+                DurableFile.Private
+            );
         }
 
         // The last line of the file wins.
         var lines = await File.ReadAllLinesAsync(MainFile, Encoding.Latin1);
         if (!lines.TakeLast(files.Includes.Count).SequenceEqual(files.Includes))
         {
-            var text = string.Concat(lines.Where(line => !files.Includes.Contains(line)).Concat(files.Includes).Select(line => line + "\n"));
+            var text = string.Concat(
+                lines.Where(line => !files.Includes.Contains(line)).Concat(files.Includes).Select(line => line + "\n")
+            );
             DurableFile.Write(MainFile, Encoding.Latin1.GetBytes(text), File.GetUnixFileMode(MainFile));
         }
 
@@ -81,7 +100,12 @@ internal sealed class ElectedPostgreSql(AgentOptions options, DatabasePrograms p
 
         if (ProcessId is not null)
         {
-            await programs.DoAsync("pg_ctl", ["reload", "-D", Database.DataFolder, "-s"], progress: null, CancellationToken.None);
+            await programs.DoAsync(
+                "pg_ctl",
+                ["reload", "-D", Database.DataFolder, "-s"],
+                progress: null,
+                CancellationToken.None
+            );
         }
     }
 
@@ -101,13 +125,23 @@ internal sealed class ElectedPostgreSql(AgentOptions options, DatabasePrograms p
 
     protected override Task<IMemberServer> CreateAdapterAsync(string member, StoredLink link)
     {
-        var own = new TermSettings(_folder).IsInstalled ? new SettingFiles(_folder, OrdinaryFile).ReadMain() : ReadOrdinary();
-        var connection = StandbySettings.Connection(_options, new(), own.GetValueOrDefault("primary_conninfo", ""), sources: "");
+        var own = new TermSettings(_folder).IsInstalled
+            ? new SettingFiles(_folder, OrdinaryFile).ReadMain()
+            : ReadOrdinary();
+        var connection = StandbySettings.Connection(
+            _options,
+            new(),
+            own.GetValueOrDefault("primary_conninfo", ""),
+            sources: ""
+        );
         var slot = own.GetValueOrDefault("primary_slot_name", "");
         var postmaster = Postmaster.Read(Database.DataFolder);
         var local = new NpgsqlConnectionStringBuilder
         {
-            Host = Database.SocketFolder.Length > 0 ? Database.SocketFolder : postmaster.SocketFolder ?? "/var/run/postgresql",
+            Host =
+                Database.SocketFolder.Length > 0
+                    ? Database.SocketFolder
+                    : postmaster.SocketFolder ?? "/var/run/postgresql",
             Port = postmaster.Port ?? Database.Port,
             Username = Database.ManagerUser.Length > 0 ? Database.ManagerUser : Environment.UserName,
             Database = "postgres",
@@ -118,7 +152,10 @@ internal sealed class ElectedPostgreSql(AgentOptions options, DatabasePrograms p
         var settings = new MemberOptions(member, local.ConnectionString, link.User, link.Password)
         {
             // The password file of a host that has not joined may lack the managers' account.
-            LinkOptions = ConnInfoParser.Parse(connection).Where(one => one.Key != "password" && (one.Key != "passfile" || IsJoined)).ToDictionary(),
+            LinkOptions = ConnInfoParser
+                .Parse(connection)
+                .Where(one => one.Key != "password" && (one.Key != "passfile" || IsJoined))
+                .ToDictionary(),
             Slot = slot.Length == 0 && IsJoined ? StandbySettings.NewSlot(_options) : slot,
         };
         return Task.FromResult<IMemberServer>(new PostgreSqlMember(settings, _folder, Database.DataFolder, this));
@@ -138,7 +175,12 @@ internal sealed class ElectedPostgreSql(AgentOptions options, DatabasePrograms p
 
     protected override async Task<bool> StopServerAsync(TimeSpan timeout)
     {
-        await programs.TryAsync("pg_ctl", ["stop", "-D", Database.DataFolder, "-m", "fast", "-w", "-s"], timeout, CancellationToken.None);
+        await programs.TryAsync(
+            "pg_ctl",
+            ["stop", "-D", Database.DataFolder, "-m", "fast", "-w", "-s"],
+            timeout,
+            CancellationToken.None
+        );
         return ProcessId is null;
     }
 
@@ -151,5 +193,8 @@ internal sealed class ElectedPostgreSql(AgentOptions options, DatabasePrograms p
     protected override Task StartServerAsync() => _server.StartAsync(progress: null, CancellationToken.None);
 
     private Dictionary<string, string> ReadOrdinary() =>
-        _server.Settings.Read().Where(setting => setting.Key is "primary_conninfo" or "primary_slot_name").ToDictionary();
+        _server
+            .Settings.Read()
+            .Where(setting => setting.Key is "primary_conninfo" or "primary_slot_name")
+            .ToDictionary();
 }

@@ -10,8 +10,13 @@ using Ham4Db.ElectionServers;
 namespace Ham4Db.Agent.Elections;
 
 /// <summary>Connects an engine's adapter to this host: its process, its files and the account that the managers have sent.</summary>
-internal abstract class ElectedServer(AgentOptions options, VoterFile file, OperationDesk desk, ServerProcess process, ILogger logger)
-    : IElectedServer, IServerHost, IAsyncDisposable
+internal abstract class ElectedServer(
+    AgentOptions options,
+    VoterFile file,
+    OperationDesk desk,
+    ServerProcess process,
+    ILogger logger
+) : IElectedServer, IServerHost, IAsyncDisposable
 {
     // The agent may die between the kill of a seal and the start that follows.
     private readonly string _owedStart = Path.Combine(options.StateFolder, "owes-start");
@@ -51,7 +56,10 @@ internal abstract class ElectedServer(AgentOptions options, VoterFile file, Oper
         }
 
         // The followers get a new password with the links of a new term.
-        return look with { NeedsRenewal = look.NeedsRenewal || _outdatedTerm == state.Acted };
+        return look with
+        {
+            NeedsRenewal = look.NeedsRenewal || _outdatedTerm == state.Acted,
+        };
     }
 
     public abstract Task<string?> WhyNotEnrollAsync();
@@ -90,9 +98,11 @@ internal abstract class ElectedServer(AgentOptions options, VoterFile file, Oper
 
     public Task FollowAsync(TermRecord record, ReplicaRoute route) => Adapter.FollowAsync(record, route);
 
-    public Task RebuildAsync(TermRecord record, CancellationToken cancellationToken) => throw new NotSupportedException("The managers rebuild servers.");
+    public Task RebuildAsync(TermRecord record, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("The managers rebuild servers.");
 
-    public Task RebuildAsync(Member source, CancellationToken cancellationToken) => throw new NotSupportedException("The managers rebuild servers.");
+    public Task RebuildAsync(Member source, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("The managers rebuild servers.");
 
     /// <summary>Forgets what was noted about data that has been replaced.</summary>
     public virtual void ForgetData() { }
@@ -169,7 +179,8 @@ internal abstract class ElectedServer(AgentOptions options, VoterFile file, Oper
         {
             await StartServerAsync();
         }
-        catch (Exception exception) when (exception is ActionFailedException or IOException or UnauthorizedAccessException)
+        catch (Exception exception)
+            when (exception is ActionFailedException or IOException or UnauthorizedAccessException)
         {
             Log.ElectionStepFailed(logger, exception.Message);
             File.Delete(_owedStart);

@@ -14,7 +14,11 @@ internal static class PostgreSqlStart
     public static void Prepare(AgentOptions options)
     {
         var (folder, data) = (FolderIn(options.StateFolder), options.Database.DataFolder);
-        if (!new TermSettings(folder).IsInstalled || Postmaster.Read(data).Process.Alive || ControlFile.Read(data) is not { } control)
+        if (
+            !new TermSettings(folder).IsInstalled
+            || Postmaster.Read(data).Process.Alive
+            || ControlFile.Read(data) is not { } control
+        )
         {
             return;
         }
@@ -26,6 +30,8 @@ internal static class PostgreSqlStart
             settings.Set(TermSettings.Owned.ToDictionary(name => name, _ => (string?)null));
         }
 
-        new StartNotes(folder, data).PrepareStart(control.IsShutDown ? new(control.Timeline, (long)control.Checkpoint) : null);
+        new StartNotes(folder, data).PrepareStart(
+            control.IsShutDown ? new(control.Timeline, (long)control.Checkpoint) : null
+        );
     }
 }

@@ -11,7 +11,9 @@ namespace Ham4Db.Agent.Elections;
 internal sealed record StoredLink(string User, string Password, IReadOnlyDictionary<string, string> Tls)
 {
     public bool IsSameAs(StoredLink other) =>
-        (User, Password) == (other.User, other.Password) && Tls.Count == other.Tls.Count && !Tls.Except(other.Tls).Any();
+        (User, Password) == (other.User, other.Password)
+        && Tls.Count == other.Tls.Count
+        && !Tls.Except(other.Tls).Any();
 
     public override string ToString() => User;
 }

@@ -56,7 +56,13 @@ internal sealed class VoterHost(
             }
 
             var problem = report.IsEnrolled ? _problem : await server.WhyNotEnrollAsync();
-            var json = JsonSerializer.SerializeToUtf8Bytes(report with { Problem = problem }, ElectionJson.Default.Report);
+            var json = JsonSerializer.SerializeToUtf8Bytes(
+                report with
+                {
+                    Problem = problem,
+                },
+                ElectionJson.Default.Report
+            );
             return new() { Report = ByteString.CopyFrom(json) };
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
@@ -124,12 +130,15 @@ internal sealed class VoterHost(
         try
         {
             return ballot.Member.Length > 0
-                ? JsonSerializer.Deserialize(ballot.Request.Span, ElectionJson.Default.VoteRequest) ?? throw new JsonException("It is empty.")
+                ? JsonSerializer.Deserialize(ballot.Request.Span, ElectionJson.Default.VoteRequest)
+                    ?? throw new JsonException("It is empty.")
                 : throw new JsonException("It names no member.");
         }
         catch (JsonException exception)
         {
-            throw new RpcException(new Status(StatusCode.InvalidArgument, $"The ballot cannot be read: {exception.Message}"));
+            throw new RpcException(
+                new Status(StatusCode.InvalidArgument, $"The ballot cannot be read: {exception.Message}")
+            );
         }
     }
 
@@ -159,7 +168,10 @@ internal sealed class VoterHost(
     private async Task EndSuspensionAsync(Voter voter)
     {
         var now = time.GetTimestamp();
-        var since = _askedWhileSuspended is var (first, latest) && time.GetElapsedTime(latest) < LongestSuspension ? first : now;
+        var since =
+            _askedWhileSuspended is var (first, latest) && time.GetElapsedTime(latest) < LongestSuspension
+                ? first
+                : now;
         _askedWhileSuspended = file.IsEnrolled && lease.State.IsSuspended ? (since, now) : null;
         if (_askedWhileSuspended is not null && time.GetElapsedTime(since) >= LongestSuspension)
         {
@@ -177,13 +189,26 @@ internal sealed class VoterHost(
             if (file.Stored is { } known && known.Member != ballot.Member)
             {
                 _voter = known.State.IsEnrolled
-                    ? throw new InvalidOperationException($"This server votes as {known.Member}, and not as {ballot.Member}.")
+                    ? throw new InvalidOperationException(
+                        $"This server votes as {known.Member}, and not as {ballot.Member}."
+                    )
                     : null;
             }
 
-            file.Change(stored => stored is null
-                ? new(StoredVoter.CurrentFormat, ballot.Member, new() { Id = random.GetHexString(16, lowercase: true) }, link)
-                : stored with { Member = ballot.Member, Link = link is null || stored.Link?.IsSameAs(link) == true ? stored.Link : link });
+            file.Change(stored =>
+                stored is null
+                    ? new(
+                        StoredVoter.CurrentFormat,
+                        ballot.Member,
+                        new() { Id = random.GetHexString(16, lowercase: true) },
+                        link
+                    )
+                    : stored with
+                    {
+                        Member = ballot.Member,
+                        Link = link is null || stored.Link?.IsSameAs(link) == true ? stored.Link : link,
+                    }
+            );
         }
     }
 
@@ -193,7 +218,14 @@ internal sealed class VoterHost(
         {
             return server is null || file.Stored is not { } stored
                 ? null
-                : _voter ??= new(stored.Member, stored.State, StoreAsync, server, time, Guid.Parse(random.GetHexString(32)));
+                : _voter ??= new(
+                    stored.Member,
+                    stored.State,
+                    StoreAsync,
+                    server,
+                    time,
+                    Guid.Parse(random.GetHexString(32))
+                );
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class LeaseGuard(
     Watchdogs watchdogs,
     OperationDesk desk,
     PauseFile pause,
- VoterFile voter,
+    VoterFile voter,
     StateStore store,
     ServerProcess process,
     TimeProvider time,
@@ -50,7 +50,8 @@ internal sealed class LeaseGuard(
     private bool IsFenced => database is { CanFence: true, CanDemote: false } && desk.State.FenceReason is not null;
 
     // No manager replaces a paused primary. One that was suspended before the pause may have a successor already.
-    private bool IsExempt => (pause.IsActive && !(lease.State.IsSuspended && Server.State == "T")) || voter.IsClosed(process.Identify);
+    private bool IsExempt =>
+        (pause.IsActive && !(lease.State.IsSuspended && Server.State == "T")) || voter.IsClosed(process.Identify);
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {

@@ -20,7 +20,7 @@ internal sealed class RestoreGuard(
     WriteLease lease,
     TermFile term,
     PauseFile pause,
- VoterFile voter,
+    VoterFile voter,
     OperationDesk desk,
     ActionRunner runner,
     TimeProvider time,

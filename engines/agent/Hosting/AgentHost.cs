@@ -140,7 +140,8 @@ internal static class AgentHost
                 services
                     .AddSingleton<IDatabase, PostgreSqlDatabase>()
                     .AddSingleton<IDataReplacement, PostgreSqlReplacement>()
-                    .AddSingleton<IElectedServer, ElectedPostgreSql>().AddSingleton<IRestartMethod, PostgreSqlRestart>();
+                    .AddSingleton<IElectedServer, ElectedPostgreSql>()
+                    .AddSingleton<IRestartMethod, PostgreSqlRestart>();
                 return;
             case Engine.Mysql when database.MySql.IsMariaDb:
                 services.AddSingleton<ICopyMethod, MariaDbBackup>().AddSingleton<BackupDonor>();
@@ -159,7 +160,8 @@ internal static class AgentHost
             .AddSingleton<FileLayout>()
             .AddSingleton<IDatabase, MySqlDatabase>()
             .AddSingleton<IDataReplacement, MySqlReplacement>()
-            .AddSingleton<IElectedServer, ElectedMySql>().AddSingleton<IRestartMethod, MySqlRestart>()
+            .AddSingleton<IElectedServer, ElectedMySql>()
+            .AddSingleton<IRestartMethod, MySqlRestart>()
             .AddSingleton<BackupRestore>()
             .AddHostedService<ReplicaAdmission>()
             .AddHostedService<DeadReplicaConnections>();

@@ -23,7 +23,7 @@ internal sealed class InstanceAgentService(
     LeaseTable leases,
     TermFile term,
     PauseFile pause,
- VoterHost votes,
+    VoterHost votes,
     DrillFaults drills,
     WriteStopTimer writeStop,
     IDatabase database,

@@ -180,10 +180,18 @@ internal static partial class Log
     [LoggerMessage(110, LogLevel.Information, "The agent {Change} to take part in its cluster's elections.")]
     public static partial void Enrollment(ILogger logger, string change);
 
-    [LoggerMessage(111, LogLevel.Information, "Term {Promised} is promised. The server's duty is {Duty}, in term {Acted}.")]
+    [LoggerMessage(
+        111,
+        LogLevel.Information,
+        "Term {Promised} is promised. The server's duty is {Duty}, in term {Acted}."
+    )]
     public static partial void Duty(ILogger logger, long promised, Election.Agents.Duty duty, long acted);
 
-    [LoggerMessage(113, LogLevel.Warning, "The server is killed and started again, because it did not leave its role in time.")]
+    [LoggerMessage(
+        113,
+        LogLevel.Warning,
+        "The server is killed and started again, because it did not leave its role in time."
+    )]
     public static partial void KilledToSeal(ILogger logger);
 
     [LoggerMessage(112, LogLevel.Warning, "A step of the election has failed, and is repeated: {Message}")]

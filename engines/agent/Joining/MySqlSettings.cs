@@ -121,7 +121,13 @@ internal sealed class MySqlSettings(MySqlHost host, IReadOnlyDictionary<string, 
             new("log_replica_updates", "ON", SettingUse.Restart),
             new("enforce_gtid_consistency", "ON", SettingUse.Restart),
             new("gtid_mode", "ON", SettingUse.Restart),
-            new("relay_log_recovery", "ON", File.Exists(Path.Combine(host.OptionFolder, ElectedMySql.InertFile)) ? SettingUse.AtStart : SettingUse.Restart),
+            new(
+                "relay_log_recovery",
+                "ON",
+                File.Exists(Path.Combine(host.OptionFolder, ElectedMySql.InertFile))
+                    ? SettingUse.AtStart
+                    : SettingUse.Restart
+            ),
             new("replica_preserve_commit_order", "ON", SettingUse.Restart),
             new("replica_net_timeout", "4", SettingUse.AtStart),
         ];

@@ -27,7 +27,10 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
                 await SystemSetup.RunAsync("systemctl", "stop", host.Unit);
                 return new();
             case SetupStep.SetupStartInert:
-                await ReplaceAsync(Path.Combine(host.OptionFolder, ElectedMySql.InertFile), ElectedMySql.InertOptions(request.Confirmed));
+                await ReplaceAsync(
+                    Path.Combine(host.OptionFolder, ElectedMySql.InertFile),
+                    ElectedMySql.InertOptions(request.Confirmed)
+                );
                 return new();
             case SetupStep.SetupStartOrdinary:
                 File.Delete(Path.Combine(host.OptionFolder, ElectedMySql.InertFile));
@@ -52,7 +55,8 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
                 await RestoreAsync(running, accounts.Restore(request));
                 break;
             case SetupStep.SetupAdmitVoter:
-                string[] relock = running.GetValueOrDefault("super_read_only") == "ON" ? ["SET GLOBAL super_read_only = ON"] : [];
+                string[] relock =
+                    running.GetValueOrDefault("super_read_only") == "ON" ? ["SET GLOBAL super_read_only = ON"] : [];
                 await RunUnloggedAsync(running, [.. accounts.AdmitVoter(request), .. relock]);
                 break;
             case SetupStep.SetupTakeOver:

@@ -27,7 +27,7 @@ internal static class SetupNames
             or SetupStep.SetupTakeOver
             or SetupStep.SetupRestoreAccounts => [request.Manager, request.Agent, request.Replica],
             SetupStep.SetupAdmitVoter => [request.Agent],
- SetupStep.SetupAddDatabase => [request.Owner, new() { User = request.Database, Password = "-" }],
+            SetupStep.SetupAddDatabase => [request.Owner, new() { User = request.Database, Password = "-" }],
             SetupStep.SetupUpdateHost => [new() { User = request.UpdateId, Password = "-" }],
             SetupStep.SetupDropSlot
                 when !request.Slot.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_') => [null],

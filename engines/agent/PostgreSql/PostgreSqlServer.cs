@@ -95,7 +95,7 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
     )
     {
         PostgreSqlStart.Prepare(options);
- if (await TryServiceManagerAsync(cancellationToken))
+        if (await TryServiceManagerAsync(cancellationToken))
         {
             return;
         }

@@ -19,7 +19,7 @@ internal sealed class CrashRestart(
     OperationDesk desk,
     WriteLease lease,
     PauseFile pauseFile,
- VoterFile voter,
+    VoterFile voter,
     TimeProvider time,
     ILogger logger
 ) : BackgroundService

@@ -8,8 +8,12 @@ using Ham4Db.Agent.PostgreSql;
 namespace Ham4Db.Agent.Restarting;
 
 /// <summary>Restarts a standby as it is, and a primary read-only. Only a manager gives a primary its writes back.</summary>
-internal sealed class PostgreSqlRestart(AgentOptions options, DatabasePrograms programs, WriteLease lease, VoterFile voter)
-    : IRestartMethod
+internal sealed class PostgreSqlRestart(
+    AgentOptions options,
+    DatabasePrograms programs,
+    WriteLease lease,
+    VoterFile voter
+) : IRestartMethod
 {
     private const string ReadOnly = "default_transaction_read_only";
 

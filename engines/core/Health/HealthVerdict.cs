@@ -107,12 +107,13 @@ public static class HealthVerdict
     // It comes first, because the remedies for its symptoms could give the cluster a second writer.
     private static IEnumerable<HealthReason> OfDoubt(HealthFacts facts)
     {
-                if (facts.ElectionWait is { } election)
+        if (facts.ElectionWait is { } election)
         {
             yield return new(HealthCode.FailoverHeld, HealthState.Down, election, "");
         }
 
-        if (facts is not { IsRecovering: false, InDoubt: { } plan }
+        if (
+            facts is not { IsRecovering: false, InDoubt: { } plan }
             || facts.Topology.Primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }
         )
         {

@@ -113,7 +113,7 @@ public sealed partial class ClusterTopology
             // A detached replica without replicas was set aside on purpose, so it is not a primary.
             .Where(c => c.Below > 0 || c.Member.Snapshot.Replication?.IsDetached != true)
             .OrderBy(c => c.Member is { IsUnderElections: true, HoldsTerm: false })
-.ThenBy(c => c.Member is { HasDeparted: true } or { IsRebuilding: true } && c.Below == 0)
+            .ThenBy(c => c.Member is { HasDeparted: true } or { IsRebuilding: true } && c.Below == 0)
             // A former primary that has just got its copy is no longer demoted, and its old replicas may still name it.
             .ThenBy(c => c.Member is { IsRebuilding: true, HoldsTerm: false, Snapshot.IsReadOnly: true })
             .ThenBy(c => c.Member.IsDemoted)

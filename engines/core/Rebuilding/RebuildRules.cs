@@ -14,7 +14,7 @@ public static class RebuildRules
     /// <summary>The primary if it answers, and accepts writes or is paused for a copy; otherwise null.</summary>
     public static ClusterMember? WorkingPrimary(ClusterTopology topology) =>
         topology.Primary is { IsLastCheckValid: true, IsDemoted: false } primary
-        && (!primary.Snapshot.IsReadOnly || IsPausedForCopy(primary))
+        && (!primary.Snapshot.IsReadOnly || IsPausedForCopy(primary) || AwaitsRebuild(topology, primary))
             ? primary
             : null;
 
@@ -183,6 +183,11 @@ public static class RebuildRules
         return server.BinlogState.Contains(origin, StringComparison.Ordinal)
             && !primary.BinlogState.Contains(origin, StringComparison.Ordinal);
     }
+
+    // An elected primary opens only when a replica has its log.
+    private static bool AwaitsRebuild(ClusterTopology topology, ClusterMember primary) =>
+        primary is { IsUnderElections: true, HoldsTerm: true }
+        && topology.Members.Values.Any(member => member.IsDiverged || member.IsRebuilding);
 
     private static bool IsHealthy(ClusterMember replica) =>
         replica

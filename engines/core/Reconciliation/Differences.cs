@@ -14,16 +14,20 @@ public static class Differences
             return [];
         }
 
-        if (primary.IsUnderElections)
-        {
-            return primary.IsLastCheckValid ? [.. Find(topology, primary, policy).Where(IsLeftToManagers)] : [];
-        }
-
         // These need no primary that responds: until they run, no replica can confirm that it has failed.
         var interrupted = topology
             .Desired.Members.Where(entry => entry.WasInterrupted)
             .Select(entry => FindInterruption(topology, entry.Key))
             .OfType<Difference>();
+        if (primary.IsUnderElections)
+        {
+            // An agent takes a manager's unfinished move for an operator's stop.
+            var resumed = primary.Snapshot.IsReadOnly ? [] : interrupted;
+            return primary.IsLastCheckValid
+                ? [.. resumed, .. Find(topology, primary, policy).Where(IsLeftToManagers)]
+                : [];
+        }
+
         return primary.IsLastCheckValid
             ? [.. interrupted, .. Find(topology, primary, policy)]
             : [.. interrupted, .. FindMissingWitnesses(topology, primary)];
@@ -31,7 +35,12 @@ public static class Differences
 
     // The agents set up the links and the commit settings, and the managers choose the routes.
     private static bool IsLeftToManagers(Difference difference) =>
-        difference.Kind is DifferenceKind.Writable or DifferenceKind.StaleConnection or DifferenceKind.WrongSource or DifferenceKind.LostLeader or DifferenceKind.PausedEvents;
+        difference.Kind
+            is DifferenceKind.Writable
+                or DifferenceKind.StaleConnection
+                or DifferenceKind.WrongSource
+                or DifferenceKind.LostLeader
+                or DifferenceKind.PausedEvents;
 
     // Only its replicas can replace a primary, so one that failed before they followed it still gets them.
     private static IEnumerable<Difference> FindMissingWitnesses(ClusterTopology topology, ClusterMember primary) =>

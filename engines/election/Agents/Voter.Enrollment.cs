@@ -93,7 +93,9 @@ public sealed partial class Voter
         {
             var look = await ObserveAsync();
             var record = _state.RecordOf(_state.Promised);
-            var isNeeded = record is not null && (record.Primary == name || (record.Donor?.Name == name && _state.Settled < record.Term));
+            var isNeeded =
+                record is not null
+                && (record.Primary == name || (record.Donor?.Name == name && _state.Settled < record.Term));
             if (IsLive(look) || (isNeeded && look.Log is not null))
             {
                 return false;
@@ -109,7 +111,14 @@ public sealed partial class Voter
     }
 
     private Task LeaveAsync(Charter ended) =>
-        SaveAsync(_state with { Charter = ended, IsEnrolled = false, OwesSettings = _state.OwesSettings || _state.IsEnrolled });
+        SaveAsync(
+            _state with
+            {
+                Charter = ended,
+                IsEnrolled = false,
+                OwesSettings = _state.OwesSettings || _state.IsEnrolled,
+            }
+        );
 
     private async Task PaySettingsAsync()
     {

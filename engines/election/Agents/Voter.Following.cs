@@ -28,7 +28,13 @@ public sealed partial class Voter
         if (_state.Duty == Duty.Follow && IsSameProcess(look) && look.Route is { } chosen)
         {
             // A first term's replicas may know their primary by any name.
-            route = _state.RecordOf(_state.Acted) is { } record && !record.IsFirst() ? Relative(chosen, record) : chosen with { Source = route.Source };
+            route =
+                _state.RecordOf(_state.Acted) is { } record && !record.IsFirst()
+                    ? Relative(chosen, record)
+                    : chosen with
+                    {
+                        Source = route.Source,
+                    };
         }
         else if (look.Process is not null && _state.Process is not null && !IsSameProcess(look))
         {
@@ -51,8 +57,11 @@ public sealed partial class Voter
         }
 
         // A source other than the primary can pass on what an earlier term never committed.
-        _foreignSince = look is { HasForeignLink: true, Role: ServerRole.Following } ? _foreignSince ?? time.GetTimestamp() : null;
-        return (look.Log is { } log && !record.Fits(log)) || (_foreignSince is { } since && time.GetElapsedTime(since) >= ForeignLinkPatience);
+        _foreignSince = look is { HasForeignLink: true, Role: ServerRole.Following }
+            ? _foreignSince ?? time.GetTimestamp()
+            : null;
+        return (look.Log is { } log && !record.Fits(log))
+            || (_foreignSince is { } since && time.GetElapsedTime(since) >= ForeignLinkPatience);
     }
 
     private async Task<bool> JoinAsync(TermRecord record, VoterState asked, SourceLook source)
@@ -68,7 +77,11 @@ public sealed partial class Voter
 
         var look = await ObserveAsync();
         var isRemoved = record.Rules.Find(name) is null;
-        if (!ReferenceEquals(_state, asked) || (look.Log is null && look.Role != ServerRole.Forked) || (isRemoved && !source.IsOpen))
+        if (
+            !ReferenceEquals(_state, asked)
+            || (look.Log is null && look.Role != ServerRole.Forked)
+            || (isRemoved && !source.IsOpen)
+        )
         {
             return false;
         }
@@ -91,7 +104,13 @@ public sealed partial class Voter
 
         // This primary has every commit that was ever acknowledged, so no debt needs to reach beyond its log.
         route = isAwaited ? route with { Source = null, Receives = true } : route;
-        await SaveAsync(Beginning(Duty.Follow, record.Term, look) with { Debt = Position.Min(_state.Debt, source.Log), Route = route });
+        await SaveAsync(
+            Beginning(Duty.Follow, record.Term, look) with
+            {
+                Debt = Position.Min(_state.Debt, source.Log),
+                Route = route,
+            }
+        );
         await server.FollowAsync(record, route);
         await SaveAsync(_state with { Process = look.Process });
         (_awaited, _misfitTerm) = (null, null);
@@ -135,7 +154,9 @@ public sealed partial class Voter
 #pragma warning restore MA0042
 
             // The server's adapter reports a failure, and the next step starts another rebuild.
-            await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await task.ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+            );
         }
 
         return false;

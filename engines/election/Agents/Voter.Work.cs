@@ -93,7 +93,8 @@ public sealed partial class Voter
         {
             (_, ServerRole.Down) => true,
             (Duty.Lead, ServerRole.Leading or ServerRole.Open) => true,
-            (Duty.Follow, ServerRole.Following) => true,
+            // A link that someone has started in a new process does not acknowledge.
+            (Duty.Follow, ServerRole.Following) => _state.Process is null || IsSameProcess(look),
             (Duty.Follow, _) => look.Route is not null && IsSameProcess(look),
             (Duty.None, ServerRole.Following) => _fetchingTerm == _state.Promised,
             (Duty.None or Duty.Stop, ServerRole.Inert or ServerRole.Forked) => true,
@@ -196,7 +197,8 @@ public sealed partial class Voter
         }
 
         // A process that has been open, and is closed without a pause, was made read-only by an operator.
-        var mustOpen = _pause is null && !IsSameProcess(look) && (look.Role != ServerRole.Open || look.Process is not null);
+        var mustOpen =
+            _pause is null && !IsSameProcess(look) && (look.Role != ServerRole.Open || look.Process is not null);
         var isSettled = _state.Settled >= record.Term || record.IsFirst();
         if ((!mustOpen && isSettled) || !await server.IsReplicatedAsync(record))
         {

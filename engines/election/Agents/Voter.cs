@@ -69,7 +69,12 @@ public sealed partial class Voter(
         RespondAsync(async () =>
         {
             // A term is led once, because a second process could write other commits at the same positions.
-            if (!_state.IsEnrolled || _state.Promised != term || _state.Acted >= term || _state.RecordOf(term) is not { } record)
+            if (
+                !_state.IsEnrolled
+                || _state.Promised != term
+                || _state.Acted >= term
+                || _state.RecordOf(term) is not { } record
+            )
             {
                 return false;
             }
@@ -82,7 +87,15 @@ public sealed partial class Voter(
             }
 
             var opened = record.IsRenewal() ? _state.Process : null;
-            await SaveAsync(Beginning(Duty.Lead, term, look) with { Debt = default, Retention = null, Process = opened, Route = ReplicaRoute.Direct });
+            await SaveAsync(
+                Beginning(Duty.Lead, term, look) with
+                {
+                    Debt = default,
+                    Retention = null,
+                    Process = opened,
+                    Route = ReplicaRoute.Direct,
+                }
+            );
             await StartLeadingAsync(record);
             return true;
         });
@@ -114,7 +127,8 @@ public sealed partial class Voter(
     private bool IsFresh(Ticket ticket) =>
         ticket.Process == process && time.GetElapsedTime(ticket.IssuedAt) < TicketLife;
 
-    private bool IsLive(ServerLook look) => _state is { IsEnrolled: true, Duty: Duty.Lead } && look.Role is (ServerRole.Leading or ServerRole.Open);
+    private bool IsLive(ServerLook look) =>
+        _state is { IsEnrolled: true, Duty: Duty.Lead } && look.Role is (ServerRole.Leading or ServerRole.Open);
 
     private VoterState Beginning(Duty duty, long term, ServerLook look) =>
         _state with
@@ -123,7 +137,7 @@ public sealed partial class Voter(
             Acted = term,
             Seen = look.Log ?? _state.Seen,
             Retention = look.Retention,
- Process = null,
+            Process = null,
         };
 
     // The seal itself is left to the look that ends every request, which also repeats it after a failure.
@@ -167,8 +181,8 @@ public sealed partial class Voter(
         {
             Name = name,
             Id = _state.Id,
- Charter = _state.Charter.Number,
- IsEnrolled = _state.IsEnrolled,
+            Charter = _state.Charter.Number,
+            IsEnrolled = _state.IsEnrolled,
             Promised = _state.Promised,
             Settled = _state.Settled,
             Records = _state.Records,
@@ -176,8 +190,8 @@ public sealed partial class Voter(
             Debt = _state.DebtAt(look),
             Log = look.Log,
             HasBacklog = look.Backlog is not null,
- NeedsRebuild = NeedsRebuild(look),
- Activity = ActivityOf(look),
+            NeedsRebuild = NeedsRebuild(look),
+            Activity = ActivityOf(look),
             NeedsRenewal = look.NeedsRenewal,
             PromiseAge = time.GetElapsedTime(_promisedAt),
             StalledFor = time.GetElapsedTime(_advancedAt),

@@ -23,12 +23,22 @@ public static class DecisionTable
         var primary = survey.Of(newest.Primary, newest);
         var hasFailed = intent.FailedTerm == newest.Term;
         var isSwitching = IsSwitchoverReady(survey, primary, intent.SwitchTo);
-        var staysPrimary = primary?.IsLive() == true && !hasFailed && !isSwitching;
+        var blocksCopy =
+            intent.CopiesPrimary
+            && primary?.Activity == Activity.Open
+            && !newest.Rules.CanCommit(newest.Primary, name => survey.Of(name)?.Activity == Activity.Following);
+        var staysPrimary = primary?.IsLive() == true && !hasFailed && !isSwitching && !blocksCopy;
         var isCurrent = survey.HighestTerm == newest.Term && survey.Reports.All(report => Knows(newest, report));
 
         // 1. The primary leads as desired.
         var keep = staysPrimary && primary!.Acted == newest.Term ? new Keep(newest, IsOpen(primary)) : null;
-        if (keep is not null && isCurrent && rules.Revision == newest.Rules.Revision && !primary!.NeedsRenewal && !newest.IsFirst())
+        if (
+            keep is not null
+            && isCurrent
+            && rules.Revision == newest.Rules.Revision
+            && !primary!.NeedsRenewal
+            && !newest.IsFirst()
+        )
         {
             return keep;
         }
@@ -56,7 +66,7 @@ public static class DecisionTable
         }
 
         // 5. The primary must be replaced. Otherwise, 6: wait.
-        var mayReplace = hasFailed || isSwitching || HasEnded(survey, newest);
+        var mayReplace = hasFailed || isSwitching || blocksCopy || HasEnded(survey, newest);
         var election = new Elect(CandidatesOf(survey, newest, intent, isSwitching), rules);
         var wait = FindObstacle(survey.AfterPromises(keptPrimary: null), election, intent.AcceptsLoss);
         if (mayReplace && wait is null)
@@ -84,7 +94,8 @@ public static class DecisionTable
         primary is { Activity: Activity.Paused }
         && target is not null
         && target != primary.Name
-        && survey.Of(target) is { HasBacklog: false } candidate && candidate.Log >= primary.Log;
+        && survey.Of(target) is { HasBacklog: false } candidate
+        && candidate.Log >= primary.Log;
 
     private static bool CanBeLed(Survey survey, TermRecord record)
     {
@@ -115,14 +126,18 @@ public static class DecisionTable
             return true;
         }
 
-                // A silent candidate has had its time if no replica has joined it.
-        var isSilent = survey.Of(record.Primary) is null;
-        return !record.Rules.CanCommit(record.Primary, name => survey.Of(name) is not { } report || MayAcknowledge(report));
+        // A silent candidate has had its time if no replica has joined it.
+        var isLate =
+            survey.Of(record.Primary) is null
+            && survey.Reports.Any(report => report.Promised == record.Term && report.PromiseAge > PlanningTime);
+        return !record.Rules.CanCommit(record.Primary, name =>
+            survey.Of(name) is not { } report || MayAcknowledge(report)
+        );
 
         bool MayAcknowledge(Report report) =>
             report.Promised <= record.Term
             && Knows(record, report)
-            && !(isSilent && report.Acted < record.Term && report.Promised == record.Term && report.PromiseAge > PlanningTime && !report.NeedsRebuild);
+            && !(isLate && report.Acted < record.Term && !report.NeedsRebuild);
     }
 
     // A primary that is down may be restarting in an orderly way, which is only a pause.

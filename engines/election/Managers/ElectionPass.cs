@@ -18,7 +18,8 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
     public async Task<Decision> RunAsync(Intent intent)
     {
         var all = await LookAsync(intent.Rules);
-        var charter = intent.First?.Charter.Number ?? all.Reports.Select(report => report.Charter).DefaultIfEmpty().Max();
+        var charter = intent.First?.Charter.Number
+            ?? all.Reports.Select(report => report.Charter).DefaultIfEmpty().Max();
         if (all.Reports.Any(report => report.Charter > charter || (report.Charter == charter && !report.IsEnrolled)))
         {
             var remaining = all.MembersWith(intent.Rules).Where(member => all.Of(member.Name)?.IsEnrolled == true);
@@ -36,10 +37,15 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
             Finish finish => await FinishAsync(look, look, finish),
             _ => decision,
         };
-        if (decision is Keep keep)
+        // A former primary that is still in an earlier term shows its final log only when it is sealed.
+        if (decision is Keep or Wait && look.Records is [.., var newest] && newest.Term == look.HighestTerm)
         {
-            var stragglers = look.Reports.Where(report => Lacks(report, keep.Record, look.Settled));
-            await AssignAsync(stragglers, keep.Record, look);
+            var stragglers = look.Reports.Where(report => Lacks(report, newest, look.Settled));
+            await AssignAsync(
+                stragglers.Where(report => decision is Keep || look.Settled == newest.Term),
+                newest,
+                look
+            );
         }
 
         return decision;
@@ -81,13 +87,18 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
     private async Task<Survey> EnrollAsync(Survey all, long charter, Intent intent)
     {
         var enrolled = new Survey(all.Reports.Where(report => report.Charter == charter));
-        if (enrolled.Reports.Count == all.Reports.Count || (enrolled.Records is [.., var newest] ? newest : intent.First) is not { } record)
+        if (
+            enrolled.Reports.Count == all.Reports.Count
+            || (enrolled.Records is [.., var newest] ? newest : intent.First) is not { } record
+        )
         {
             return enrolled;
         }
 
         var outside = enrolled.MembersWith(intent.Rules).Where(member => all.Of(member.Name)?.Charter < charter);
-        var joined = await AskAsync(outside, member => voterOf(member).EnrollAsync(record, all.Of(member.Name)!.Ticket));
+        var joined = await AskAsync(outside, member =>
+            voterOf(member).EnrollAsync(record, all.Of(member.Name)!.Ticket)
+        );
         return new Survey(enrolled.Reports.Concat(joined.Reports));
     }
 
@@ -99,9 +110,10 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
         var primaries = await PromiseAsync(look, term, look.Reports.Where(report => report.IsLive()), intent);
         var others = await PromiseAsync(look, term, look.Reports.Where(report => !report.IsLive()), intent);
         var promises = new Survey(primaries.Reports.Concat(others.Reports));
-        var verdict = election.IsForced && promises.Best is not null
-            ? new Verdict(Obstacle: null, [], [], MayLoseCommits: true)
-            : Safety.Judge(promises, intent.AcceptsLoss);
+        var verdict =
+            election.IsForced && promises.Best is not null
+                ? new Verdict(Obstacle: null, [], [], MayLoseCommits: true)
+                : Safety.Judge(promises, intent.AcceptsLoss);
         if (verdict.Obstacle is { } obstacle)
         {
             return new Wait(obstacle, verdict.Awaited);
@@ -149,7 +161,13 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
         return finish;
     }
 
-    private Task<Survey> PromiseAsync(Survey look, long term, IEnumerable<Report> of, Intent intent, bool keepsLeading = false)
+    private Task<Survey> PromiseAsync(
+        Survey look,
+        long term,
+        IEnumerable<Report> of,
+        Intent intent,
+        bool keepsLeading = false
+    )
     {
         var tickets = of.ToDictionary(report => report.Name, report => report.Ticket);
         return AskAsync(look.MembersWith(intent.Rules).Where(member => tickets.ContainsKey(member.Name)), member =>

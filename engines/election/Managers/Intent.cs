@@ -19,6 +19,9 @@ public sealed record Intent(ClusterRules Rules)
     /// <summary>The member to switch over to, once the primary has paused and that member has its whole log.</summary>
     public string? SwitchTo { get; init; }
 
+    /// <summary>Whether a copy of the primary is wanted, which its waiting commits would block.</summary>
+    public bool CopiesPrimary { get; init; }
+
     /// <summary>Whether an operator accepts that commits may be lost.</summary>
     public bool AcceptsLoss { get; init; }
 

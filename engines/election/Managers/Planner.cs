@@ -29,7 +29,12 @@ public static class Planner
     public static ClusterRules WithoutSilentVoters(ClusterRules rules, Survey survey) =>
         rules with
         {
-            Members = [.. rules.Members.Select(member => survey.Of(member.Name) is null ? member with { Votes = false } : member)],
+            Members =
+            [
+                .. rules.Members.Select(member =>
+                    survey.Of(member.Name) is null ? member with { Votes = false } : member
+                ),
+            ],
         };
 
     /// <summary>The first candidate that can reach the best log without a rebuild, and has enough acknowledgers.</summary>
@@ -45,7 +50,11 @@ public static class Planner
                 .ThenByDescending(report => report.Name == survey.Records[^1].Primary);
         return candidates.FirstOrDefault(candidate =>
             history.Any(end => end.Term == candidate.Log?.Term && candidate.Log <= end)
-            && (election.IsForced ? election.Rules.Find(candidate.Name) is { Votes: true } : election.Rules.CanCommit(candidate.Name, survey.Runs))
+            && (
+                election.IsForced
+                    ? election.Rules.Find(candidate.Name) is { Votes: true }
+                    : election.Rules.CanCommit(candidate.Name, survey.Runs)
+            )
         );
     }
 
@@ -65,7 +74,9 @@ public static class Planner
         {
             Term = TermOf(look, election),
             IsForced = election.IsForced,
-            MayLoseCommits = verdict.MayLoseCommits || promises.Records.Any(record => record.MayLoseCommits && record.Term > promises.Settled),
+            MayLoseCommits =
+                verdict.MayLoseCommits
+                || promises.Records.Any(record => record.MayLoseCommits && record.Term > promises.Settled),
             Base = best.Log,
             Donor = candidate.Log == best.Log ? null : donor,
             History = HistoryOf(promises, best.Log!.Value),

@@ -55,13 +55,20 @@ public sealed partial class MySqlMember
         {
             // A restored server has the account too, but only a process that leads waits for replicas.
             await source.OpenAsync();
-            var log = process.Positions.ParseWritten(await source.QueryAsync(process.Positions.Written), isLeading: true);
+            var log = process.Positions.ParseWritten(
+                await source.QueryAsync(process.Positions.Written),
+                isLeading: true
+            );
             var words = await Vocabulary.ReadAsync(source);
-            var role = await source.QueryRowAsync($"SELECT @@global.{words.SourcePlugin}_enabled AS waits, @@read_only AS read_only");
+            var role = await source.QueryRowAsync(
+                $"SELECT @@global.{words.SourcePlugin}_enabled AS waits, @@read_only AS read_only"
+            );
             var clients = await source.QueryRowAsync($"SHOW GLOBAL STATUS LIKE '{words.SourcePlugin}_clients'");
             process.LacksOwnWrites = process.Written is not { } own || await LacksOwnWritesAsync(source, own);
             var isOpen = !role.IsOn("read_only") && clients.Number("Value") >= record.Rules.Acknowledgments;
-            return role.IsOn("waits") ? new(process.Positions.Of(log), process.RefusedAccount != account, isOpen) : null;
+            return role.IsOn("waits")
+                ? new(process.Positions.Of(log), process.RefusedAccount != account, isOpen)
+                : null;
         }
         catch (DbException)
         {
@@ -83,7 +90,11 @@ public sealed partial class MySqlMember
 
     private bool HasOwnLink(State state) =>
         HasTermLink(state.Channel!)
-        || (!state.Acknowledges && AddressOf(state.Channel!) == _state.Route.Source && state.Channel![$"{Words.Source}_User"] == options.ReplicationUser);
+        || (
+            !state.Acknowledges
+            && AddressOf(state.Channel!) == _state.Route.Source
+            && state.Channel![$"{Words.Source}_User"] == options.ReplicationUser
+        );
 
     private ReplicaRoute RouteOf(State state) =>
         state.Channel is { } channel
@@ -102,11 +113,15 @@ public sealed partial class MySqlMember
         if (own is OracleGtidSet held)
         {
             var row = await source.QueryRowAsync("SELECT @@global.gtid_executed AS gtids, @@server_uuid AS uuid");
-            return !((OracleGtidSet)OracleGtidSet.Parse(row["gtids"]).Subtract(held)).WithoutServers([row["uuid"], $"{_state.Charter.Id}"]).IsEmpty;
+            return !((OracleGtidSet)OracleGtidSet.Parse(row["gtids"]).Subtract(held))
+                .WithoutServers([row["uuid"], $"{_state.Charter.Id}"])
+                .IsEmpty;
         }
 
         var latest = (await source.QueryRowAsync("SELECT @@global.gtid_binlog_state")).First.Split(',');
-        return latest.Any(gtid => gtid.Split('-') is [_, var id, _] && id == Current.ServerId && !own.Contains(MariaDbGtidSet.Parse(gtid)));
+        return latest.Any(gtid =>
+            gtid.Split('-') is [_, var id, _] && id == Current.ServerId && !own.Contains(MariaDbGtidSet.Parse(gtid))
+        );
     }
 
     // The channel is changed instead of reset, so that it keeps its delay and its other options.
@@ -143,7 +158,9 @@ public sealed partial class MySqlMember
     private async Task UseOrdinaryAccountAsync(State state)
     {
         var route = RouteOf(state);
-        await _session.ExecuteAsync($"STOP {Words.Replica}; {Words.ChangeSource} {string.Join(", ", LoginOf(options.ReplicationUser))}");
+        await _session.ExecuteAsync(
+            $"STOP {Words.Replica}; {Words.ChangeSource} {string.Join(", ", LoginOf(options.ReplicationUser))}"
+        );
         await StartThreadsAsync(route);
     }
 
@@ -156,9 +173,11 @@ public sealed partial class MySqlMember
     private IEnumerable<string> TlsSettings() =>
         options.LinkOptions.Count == 0
             ? []
-            : options.LinkOptions
-                .Where(option => option.Key.All(letter => char.IsAsciiLetterUpper(letter) || letter == '_'))
-                .Select(option => $"{Words.Source}_{option.Key} = {(option.Value is "0" or "1" ? option.Value : $"'{MySqlHelper.EscapeString(option.Value)}'")}")
+            : options
+                .LinkOptions.Where(option => option.Key.All(letter => char.IsAsciiLetterUpper(letter) || letter == '_'))
+                .Select(option =>
+                    $"{Words.Source}_{option.Key} = {(option.Value is "0" or "1" ? option.Value : $"'{MySqlHelper.EscapeString(option.Value)}'")}"
+                )
                 .Append($"{Words.Source}_SSL = 1");
 
     private Task StartThreadsAsync(ReplicaRoute route) =>
@@ -175,7 +194,9 @@ public sealed partial class MySqlMember
     {
         if (Current.LacksOwnWrites && !Current.HasNewId)
         {
-            await _session.ExecuteAsync($"SET GLOBAL server_id = {RandomNumberGenerator.GetInt32(1 << 16, int.MaxValue)}");
+            await _session.ExecuteAsync(
+                $"SET GLOBAL server_id = {RandomNumberGenerator.GetInt32(1 << 16, int.MaxValue)}"
+            );
             Current.HasNewId = true;
         }
     }

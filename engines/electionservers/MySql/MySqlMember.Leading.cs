@@ -21,7 +21,7 @@ public sealed partial class MySqlMember
         if (state.Channel is not null)
         {
             await StopChannelAsync();
- await _session.ExecuteAsync($"RESET {Words.Replica} ALL");
+            await _session.ExecuteAsync($"RESET {Words.Replica} ALL");
         }
 
         // A marker that waited would block the copy that rebuilds the only follower. In a renewal, it has to wait.
@@ -72,7 +72,10 @@ public sealed partial class MySqlMember
     }
 
     /// <inheritdoc/>
-    public Task OpenAsync(TermRecord record) => _session.ExecuteAsync($"SET GLOBAL read_only = OFF{(options.RunsEvents ? "; SET GLOBAL event_scheduler = ON" : "")}");
+    public Task OpenAsync(TermRecord record) =>
+        _session.ExecuteAsync(
+            $"SET GLOBAL read_only = OFF{(options.RunsEvents ? "; SET GLOBAL event_scheduler = ON" : "")}"
+        );
 
     /// <inheritdoc/>
     public Task PauseAsync(TermRecord record) => _session.ExecuteAsync($"SET GLOBAL {Words.ReadOnly} = ON");

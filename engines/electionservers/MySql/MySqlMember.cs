@@ -101,7 +101,10 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
             );
         }
         catch (MySqlException e)
-            when (e.InnerException is SocketException && e.ErrorCode == MySqlErrorCode.UnableToConnectToHost && (host.ProcessId is null || (_process is not null && host.ProcessId != _process.Id)))
+            when (e.InnerException is SocketException
+                && e.ErrorCode == MySqlErrorCode.UnableToConnectToHost
+                && (host.ProcessId is null || (_process is not null && host.ProcessId != _process.Id))
+            )
         {
             // It is down or starting, and will be inert. A process that has had a role refuses connections as it shuts down.
         }
@@ -149,7 +152,10 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
             Process = process,
             Route = Current.RefusedAccount is null ? RouteOf(state) : null,
             HasForeignLink = state.Channel is not null && !HasOwnLink(state),
-            NeedsRenewal = state is { IsLeading: true, IsWritable: true } && _state.IsEnrolled && (Current.Positions.IsRunningOut(log) || await HasOtherAccountsAsync(position.Term)),
+            NeedsRenewal =
+                state is { IsLeading: true, IsWritable: true }
+                && _state.IsEnrolled
+                && (Current.Positions.IsRunningOut(log) || await HasOtherAccountsAsync(position.Term)),
         };
     }
 
@@ -205,15 +211,19 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
 
     private async Task<State> ReadStateAsync()
     {
-        var server = await _session.QueryRowAsync("SELECT @@read_only AS read_only, @@relay_log_recovery AS discards, @@server_id AS id");
+        var server = await _session.QueryRowAsync(
+            "SELECT @@read_only AS read_only, @@relay_log_recovery AS discards, @@server_id AS id"
+        );
         if (_process is null || _process.Id != host.ProcessId)
         {
             _process = await MeetAsync();
         }
 
         Current.ServerId = server["id"];
- var channel = (await _session.QueryAsync($"SHOW {Words.Replica} STATUS")).FirstOrDefault();
-        var waits = await _session.QueryRowAsync($"SELECT @@global.{Words.SourcePlugin}_enabled AS waits, @@global.{Words.ReplicaPlugin}_enabled AS acknowledges");
+        var channel = (await _session.QueryAsync($"SHOW {Words.Replica} STATUS")).FirstOrDefault();
+        var waits = await _session.QueryRowAsync(
+            $"SELECT @@global.{Words.SourcePlugin}_enabled AS waits, @@global.{Words.ReplicaPlugin}_enabled AS acknowledges"
+        );
         return new(
             Current.Positions.ParseWritten(await _session.QueryAsync(Current.Positions.Written), waits.IsOn("waits")),
             channel,
@@ -221,7 +231,7 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
             IsLeading: waits.IsOn("waits"),
             IsWritable: !server.IsOn("read_only"),
             DiscardsRelayLog: server.IsOn("discards"),
- Acknowledges: waits.IsOn("acknowledges")
+            Acknowledges: waits.IsOn("acknowledges")
         );
     }
 
@@ -248,7 +258,7 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
         bool IsLeading,
         bool IsWritable,
         bool DiscardsRelayLog,
- bool Acknowledges
+        bool Acknowledges
     );
 
     // What is known of one server process.

@@ -17,7 +17,9 @@ internal sealed partial record Link(string Address, string Name, bool IsStopped 
     /// <returns>Null for a server without a source.</returns>
     public static Link? Parse(string connInfo)
     {
-        var settings = Setting().Matches(connInfo).ToLookup(match => match.Groups["key"].Value, match => match.Groups["value"].Value);
+        var settings = Setting()
+            .Matches(connInfo)
+            .ToLookup(match => match.Groups["key"].Value, match => match.Groups["value"].Value);
         if ((settings["host"].LastOrDefault() ?? settings["hostaddr"].LastOrDefault()) is not { } host)
         {
             return null;
@@ -43,9 +45,16 @@ internal sealed partial record Link(string Address, string Name, bool IsStopped 
             settings["password"] = options.ReplicationPassword;
         }
 
-        return string.Join(' ', settings.Select(setting => $"{setting.Key}='{setting.Value.Replace(@"\", @"\\").Replace("'", @"\'")}'"));
+        return string.Join(
+            ' ',
+            settings.Select(setting => $"{setting.Key}='{setting.Value.Replace(@"\", @"\\").Replace("'", @"\'")}'")
+        );
     }
 
-    [GeneratedRegex(@"(?<key>\w+)\s*=\s*(?:'(?<value>(?:[^'\\]|\\.)*)'|(?<value>\S+))", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"(?<key>\w+)\s*=\s*(?:'(?<value>(?:[^'\\]|\\.)*)'|(?<value>\S+))",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Setting();
 }

@@ -16,14 +16,25 @@ public sealed partial class PostgreSqlMember
 
     /// <inheritdoc/>
     public Task FetchAsync(TermRecord record) =>
-        ConfigureAsync(new() { ["primary_conninfo"] = new Link(record.Donor!.Address(), "ham4db_fetch").ToConnInfo(options) });
+        ConfigureAsync(
+            new() { ["primary_conninfo"] = new Link(record.Donor!.Address(), "ham4db_fetch").ToConnInfo(options) }
+        );
 
     /// <inheritdoc/>
     public async Task FollowAsync(TermRecord record, ReplicaRoute route)
     {
-        var link = (route.Source is { } source ? new(source, CascadeName) : TermLink(record)) with { IsStopped = !route.Receives };
+        var link = (route.Source is { } source ? new(source, CascadeName) : TermLink(record)) with
+        {
+            IsStopped = !route.Receives,
+        };
         var hasSlot = options.Slot.Length > 0 && await TryKeepSlotAsync(link);
-        await ConfigureAsync(new() { ["primary_conninfo"] = link.ToConnInfo(options), ["primary_slot_name"] = hasSlot ? options.Slot : "" });
+        await ConfigureAsync(
+            new()
+            {
+                ["primary_conninfo"] = link.ToConnInfo(options),
+                ["primary_slot_name"] = hasSlot ? options.Slot : "",
+            }
+        );
     }
 
     /// <summary>Asks over the replication protocol, which is all that <c>pg_hba.conf</c> may allow the account.</summary>
@@ -51,9 +62,11 @@ public sealed partial class PostgreSqlMember
     // Two promotions that do not know of each other choose the same timeline number, often at the same place. Unmarked
     // WAL is therefore trusted only if it came from this term's primary.
     private static bool CanFollow(State own, TermRecord record, string sourceTimelines) =>
-        sourceTimelines.StartsWith(own.Timelines.ToString(), StringComparison.Ordinal) && (!own.HasUnmarkedWal || own.Acted == record.Term);
+        sourceTimelines.StartsWith(own.Timelines.ToString(), StringComparison.Ordinal)
+        && (!own.HasUnmarkedWal || own.Acted == record.Term);
 
-    private Link TermLink(TermRecord record) => new(record.Rules.Find(record.Primary)!.Address(), LinkName(record, options.Name));
+    private Link TermLink(TermRecord record) =>
+        new(record.Rules.Find(record.Primary)!.Address(), LinkName(record, options.Name));
 
     private async Task<PhysicalReplicationConnection> ConnectToAsync(Link link)
     {
@@ -64,7 +77,13 @@ public sealed partial class PostgreSqlMember
             Username = options.ReplicationUser,
             Password = options.ReplicationPassword,
             ApplicationName = "ham4db-agent",
-            SslMode = Enum.TryParse<SslMode>(options.LinkOptions.GetValueOrDefault("sslmode")?.Replace("-", ""), ignoreCase: true, out var mode) ? mode : SslMode.Prefer,
+            SslMode = Enum.TryParse<SslMode>(
+                options.LinkOptions.GetValueOrDefault("sslmode")?.Replace("-", ""),
+                ignoreCase: true,
+                out var mode
+            )
+                ? mode
+                : SslMode.Prefer,
             RootCertificate = options.LinkOptions.GetValueOrDefault("sslrootcert"),
             SslCertificate = options.LinkOptions.GetValueOrDefault("sslcert"),
             SslKey = options.LinkOptions.GetValueOrDefault("sslkey"),

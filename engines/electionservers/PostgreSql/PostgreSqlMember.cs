@@ -68,7 +68,9 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
         var hasBacklog = server.IsStandby && !server.IsIdle && !(server.Applied >= server.Received);
         var isKnown = !hasBacklog || (server.Received is not null && server.Term >= state.Acted);
         var link = Link.Parse(server.ConnInfo);
-        var isTermLink = state.RecordOf(state.Acted) is { } record && link == TermLink(record) with { IsStopped = link?.IsStopped == true };
+        var isTermLink =
+            state.RecordOf(state.Acted) is { } record
+            && link == TermLink(record) with { IsStopped = link?.IsStopped == true };
         return new(role, isKnown ? server.Log : null)
         {
             Backlog = hasBacklog ? new(server.Term, server.Applied) : null,
@@ -109,7 +111,10 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
 
         // Its standbys change their names one after the other.
         var names = string.Join(", ", others.Concat(state.Duty == Duty.Lead ? AcknowledgerNames(record) : []));
-        var name = record.Rules.Find(options.Name) is null || state.Duty != Duty.Follow ? CascadeName : OrdinaryName(record, options.Name);
+        var name =
+            record.Rules.Find(options.Name) is null || state.Duty != Duty.Follow
+                ? CascadeName
+                : OrdinaryName(record, options.Name);
         var link = new Link(state.Route.Source ?? TermLink(record).Address, name, !state.Route.Receives);
         return new()
         {
@@ -181,7 +186,7 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
         {
             _ when _notes.IsForked => ServerRole.Forked,
             { Leads: not null, IsOverridden: true } => ServerRole.Stray,
- { Leads: not null } => state.IsOpen ? ServerRole.Open : ServerRole.Leading,
+            { Leads: not null } => state.IsOpen ? ServerRole.Open : ServerRole.Leading,
             { IsStandby: true } => state.HasSource ? ServerRole.Following : ServerRole.Inert,
             _ => _notes.IsResuming ? ServerRole.Restarted : ServerRole.Forked,
         };
@@ -217,7 +222,14 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
         var processId = host.ProcessId ?? throw new IOException("The server does not run.");
         await _session.ExecuteAsync("SELECT 1");
         var version = Guid.NewGuid();
-        _settings.Give(processId, new Dictionary<string, string>(settings) { ["ham4db.version"] = $"{version}", ["ham4db.names"] = settings.GetValueOrDefault("synchronous_standby_names", TermSettings.Nobody) });
+        _settings.Give(
+            processId,
+            new Dictionary<string, string>(settings)
+            {
+                ["ham4db.version"] = $"{version}",
+                ["ham4db.names"] = settings.GetValueOrDefault("synchronous_standby_names", TermSettings.Nobody),
+            }
+        );
         beforeReload?.Invoke();
 
         // ALTER SYSTEM would override these files, and outlast the process.

@@ -34,7 +34,7 @@ public sealed class StartNotes(string folder, string dataFolder)
 
         // Every earlier shutdown, and so every cold backup, lies before the place at which this primary opened.
         var note = File.Exists(Leading) ? Leading : Resuming;
- var opened = File.Exists(note) ? File.ReadAllText(note).Split(' ').Select(long.Parse).ToList() : null;
+        var opened = File.Exists(note) ? File.ReadAllText(note).Split(' ').Select(long.Parse).ToList() : null;
         if (opened is [var timeline, var lsn] && shutdown?.Timeline == timeline && shutdown?.Lsn >= lsn)
         {
             File.Move(note, Resuming, overwrite: true);
@@ -52,7 +52,7 @@ public sealed class StartNotes(string folder, string dataFolder)
     }
 
     /// <summary>Makes the next start one as a standby.</summary>
- public void ForgetLeading()
+    public void ForgetLeading()
     {
         File.Delete(Leading);
         File.Delete(Resuming);
@@ -67,5 +67,5 @@ public sealed class StartNotes(string folder, string dataFolder)
     }
 
     /// <summary>Notes that the data has been replaced.</summary>
- public void ForgetFork() => File.Delete(Forked);
+    public void ForgetFork() => File.Delete(Forked);
 }

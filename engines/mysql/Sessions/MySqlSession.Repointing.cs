@@ -29,7 +29,11 @@ internal sealed partial class MySqlSession
         }
 
         // The account of an elected term exists only on that term's primary.
-        if (how.Credentials is null && channel?.User.StartsWith("ham4db_link_", StringComparison.Ordinal) == true && options.ReplicationAccount is { } accountOf)
+        if (
+            how.Credentials is null
+            && channel?.User.StartsWith("ham4db_link_", StringComparison.Ordinal) == true
+            && options.ReplicationAccount is { } accountOf
+        )
         {
             how = how with { Credentials = await accountOf(asked, cancellationToken) };
         }

@@ -43,7 +43,10 @@ public static class ServiceRegistration
         services.AddSingleton(provider =>
             MySqlEngineSettings.From(options, provider.GetRequiredService<AllowList>()) with
             {
-                ReplicationAccount = (source, cancellationToken) => provider.GetRequiredService<ReplicationCredentialSource>().FindConfiguredAsync(source, cancellationToken),
+                ReplicationAccount = (source, cancellationToken) =>
+                    provider
+                        .GetRequiredService<ReplicationCredentialSource>()
+                        .FindConfiguredAsync(source, cancellationToken),
                 ReplicationAddress = (source, cancellationToken) =>
                     provider.GetRequiredService<ReplicationNames>().ForReplicasAsync(source, cancellationToken),
                 ChooseChannel = (key, channels, cancellationToken) =>
@@ -159,9 +162,9 @@ public static class ServiceRegistration
         services.AddSingleton<FailureCheck>();
         services.AddSingleton<PrimaryIsolation>();
         services.AddSingleton<FailoverPlanning>();
- services.AddSingleton<AgentVoters>();
- services.AddSingleton<ElectionDriver>();
- services.AddSingleton<ElectedSwitchover>();
+        services.AddSingleton<AgentVoters>();
+        services.AddSingleton<ElectionDriver>();
+        services.AddSingleton<ElectedSwitchover>();
         services.AddSingleton<PromotionChecks>();
         services.AddSingleton<OldPrimaryFence>();
         services.AddSingleton<OldPrimaryReturn>();

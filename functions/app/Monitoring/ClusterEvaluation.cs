@@ -13,10 +13,10 @@ public sealed class ClusterEvaluation(
     RecoveryTrigger trigger,
     TermExchange terms,
     PauseUpkeep pause,
- ElectionWatch elections,
- ElectionGate gate,
- ElectionCharter charter,
- GlobalSwitchCache globalSwitch,
+    ElectionWatch elections,
+    ElectionGate gate,
+    ElectionCharter charter,
+    GlobalSwitchCache globalSwitch,
     OrphanedWork orphans,
     DetachedTerm detached,
     UnsettledWork unsettled,
@@ -181,8 +181,12 @@ public sealed class ClusterEvaluation(
         await writer.WriteAsync(record, topology, cancellationToken);
         await primaries.RunAsync(record, topology);
         await detections.SignalAsync(record, topology, client, cancellationToken);
-        await (cluster.State.HoldsElections() ? Task.CompletedTask : demotions.ReviewAsync(topology, client, cancellationToken));
- charter.Begin(topology, client, cancellationToken);
+        await (
+            cluster.State.HoldsElections()
+                ? Task.CompletedTask
+                : demotions.ReviewAsync(topology, client, cancellationToken)
+        );
+        charter.Begin(topology, client, cancellationToken);
         await reconciler.RunAsync(record, topology, client, cancellationToken);
         await health.RunAsync(record, topology, client, cancellationToken);
         await protection.RunAsync(record, topology, client, cancellationToken);

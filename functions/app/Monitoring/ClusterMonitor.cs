@@ -25,7 +25,7 @@ public sealed class ClusterMonitor(
     SetupWatch setups,
     SlotUpkeep slots,
     PauseUpkeep pause,
- ElectionWatch elections,
+    ElectionWatch elections,
     IServiceScope scope,
     MembershipReconciler membership,
     TimeProvider time,
@@ -71,7 +71,7 @@ public sealed class ClusterMonitor(
         // A tick's work ends a second after its moment, and so after the next tick has begun: whether it has is asked at the moment.
         await Task.Delay(moment, time, cancellationToken);
         elections.Begin(client, cancellationToken);
- background.Observe(LogFailureAsync(() => unfenced.RunAsync(client, end + moment, cancellationToken)));
+        background.Observe(LogFailureAsync(() => unfenced.RunAsync(client, end + moment, cancellationToken)));
         background.Observe(LogFailureAsync(() => relay.RunAsync(end + moment, cancellationToken)));
         background.Observe(LogFailureAsync(() => inbox.AnswerAsync(directory, cancellationToken)));
         if (await TryRunAloneAsync(() => RunAsync(directory, client, end + moment, cancellationToken)))
@@ -119,7 +119,8 @@ public sealed class ClusterMonitor(
         if (
             cluster.State.LastRecovery?.Epoch != state.LastRecovery?.Epoch
             || cluster.State.LastOperation?.Uid != state.LastOperation?.Uid
-            || cluster.State.Demoted.Count != state.Demoted.Count || cluster.State.Term?.Election != state.Term?.Election
+            || cluster.State.Demoted.Count != state.Demoted.Count
+            || cluster.State.Term?.Election != state.Term?.Election
             || state.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }
             || detached.IsFollowing
         )

@@ -14,7 +14,7 @@ public sealed class ClusterStateWriter(
     PeriodicAccessCheck access,
     DiskWatch disks,
     SetupWatch setups,
- ElectionWatch elections,
+    ElectionWatch elections,
     OwnParts parts,
     FleetStore store,
     ManagerHeartbeats managers,
@@ -55,7 +55,7 @@ public sealed class ClusterStateWriter(
                 : null,
             Pause = options.Pauses.Find(topology)?.ToNotice(time.GetUtcNow()),
             ElectionWait = elections.Wait,
- Unroutable = unroutable,
+            Unroutable = unroutable,
             Findings = findings,
             FailedChecks =
             [

@@ -21,7 +21,8 @@ internal sealed class ModelClient(Run run, ModelHost host, bool isForced, Func<b
     public Task<Report?> PauseAsync(long term, TimeSpan budget, Ticket ticket) =>
         CallAsync(agent => agent.PauseAsync(term, budget, ticket));
 
-    public Task<Report?> EnrollAsync(TermRecord record, Ticket ticket) => CallAsync(agent => agent.EnrollAsync(record, ticket));
+    public Task<Report?> EnrollAsync(TermRecord record, Ticket ticket) =>
+        CallAsync(agent => agent.EnrollAsync(record, ticket));
 
     public Task<Report?> WithdrawAsync(long charter) => CallAsync(agent => agent.WithdrawAsync(charter));
 

@@ -47,7 +47,8 @@ internal sealed class RealAgent(RealHost host) : IVoter
     public Task<Report?> PauseAsync(long term, TimeSpan budget, Ticket ticket) =>
         CallAsync(voter => voter.PauseAsync(term, budget, ticket));
 
-    public Task<Report?> EnrollAsync(TermRecord record, Ticket ticket) => CallAsync(voter => voter.EnrollAsync(record, ticket));
+    public Task<Report?> EnrollAsync(TermRecord record, Ticket ticket) =>
+        CallAsync(voter => voter.EnrollAsync(record, ticket));
 
     public Task<Report?> WithdrawAsync(long charter) => CallAsync(voter => voter.WithdrawAsync(charter));
 

@@ -29,7 +29,14 @@ internal sealed class Servers : IAsyncDisposable
     }
 
     /// <summary>The file of an agent that has no duty.</summary>
-    public static VoterState Enrolled(long acted) => new() { Id = "", IsEnrolled = true, Charter = new(0, Guid.Parse("3e11fa47-71ca-11e1-9e33-c80aa9429562")), Acted = acted };
+    public static VoterState Enrolled(long acted) =>
+        new()
+        {
+            Id = "",
+            IsEnrolled = true,
+            Charter = new(0, Guid.Parse("3e11fa47-71ca-11e1-9e33-c80aa9429562")),
+            Acted = acted,
+        };
 
     /// <summary>Waits until a server has applied everything and can tell the end of its log.</summary>
     public static async Task<ServerLook> LookAsync(RealHost host)

@@ -59,7 +59,7 @@ public sealed class ManagerTests
         var state = new VoterState
         {
             Id = "db2",
- IsEnrolled = true,
+            IsEnrolled = true,
             Promised = 2,
             Records = [First, Record(term: 2, "db2")],
         };

@@ -27,7 +27,7 @@ internal static class Samples
         {
             Name = name,
             Id = name,
- IsEnrolled = true,
+            IsEnrolled = true,
             Promised = records[^1].Term,
             Settled = records[0].Term,
             Records = records,

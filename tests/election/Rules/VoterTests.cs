@@ -10,7 +10,7 @@ public sealed class VoterTests
     private static readonly VoterState Assigned = new()
     {
         Id = "db2",
- IsEnrolled = true,
+        IsEnrolled = true,
         Promised = 2,
         Records = [Led],
     };

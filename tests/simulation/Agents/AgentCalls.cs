@@ -54,7 +54,8 @@ internal sealed class AgentCalls(World world, SimProcess caller, HostAgent agent
         CallOptions options
     ) => throw new NotSupportedException();
 
-    private static bool IsLook(IMessage request) => ((Agent.Protocol.Ballot)request).Request.Span.IndexOf("\"Look\""u8) >= 0;
+    private static bool IsLook(IMessage request) =>
+        ((Agent.Protocol.Ballot)request).Request.Span.IndexOf("\"Look\""u8) >= 0;
 
     private static RpcException Unavailable(CallFailure failure)
     {
@@ -74,7 +75,9 @@ internal sealed class AgentCalls(World world, SimProcess caller, HostAgent agent
     )
     {
         var body = request.ToByteArray();
-        var isChange = method is "Act" or "Lease" or "KeepTerm" or "Drill" or "TimeWriteStop" or "RevokeLease" || (method == "Vote" && !IsLook(request));
+        var isChange =
+            method is "Act" or "Lease" or "KeepTerm" or "Drill" or "TimeWriteStop" or "RevokeLease"
+            || (method == "Vote" && !IsLook(request));
         var call = new Call<RpcMessage>(world.Network, caller, agent)
         {
             IsRead = !isChange,

@@ -39,7 +39,7 @@ internal static class AgentService
             "Act" => await service.Act(ActRequest.Parser.ParseFrom(body), context),
             "Lease" => await service.Lease(LeaseRequest.Parser.ParseFrom(body), context),
             "Vote" => await service.Vote(Ballot.Parser.ParseFrom(body), context),
- "KeepTerm" => await service.KeepTerm(KeptTerm.Parser.ParseFrom(body), context),
+            "KeepTerm" => await service.KeepTerm(KeptTerm.Parser.ParseFrom(body), context),
             "ReadLeaseSilence" => await service.ReadLeaseSilence(LeaseSilenceRequest.Parser.ParseFrom(body), context),
             "RevokeLease" => await service.RevokeLease(RevocationRequest.Parser.ParseFrom(body), context),
             "Drill" => await service.Drill(DrillRequest.Parser.ParseFrom(body), context),

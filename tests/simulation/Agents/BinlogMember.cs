@@ -5,7 +5,8 @@ using Ham4Db.Simulator.Servers;
 namespace Ham4Db.Simulator.Agents;
 
 /// <summary>MySQL or MariaDB in elections.</summary>
-internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<bool> isHalfBuilt) : SimMember(server, agent, isHalfBuilt)
+internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<bool> isHalfBuilt)
+    : SimMember(server, agent, isHalfBuilt)
 {
     private const string Ordinary = "repl";
 
@@ -46,7 +47,9 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
         }
 
         // Read-only mode waits for every commit, and none succeeds without a replica.
-        var isDrained = await AnswersAsync() && await UntilAsync(() => _server.Waiting.Count == 0 || !_server.IsResponsive, TimeSpan.FromSeconds(1));
+        var isDrained =
+            await AnswersAsync()
+            && await UntilAsync(() => _server.Waiting.Count == 0 || !_server.IsResponsive, TimeSpan.FromSeconds(1));
         if (!isDrained || !_server.IsResponsive || _server.IsOutOfSpace)
         {
             await RestartAsync(isOrderly: false);
@@ -56,7 +59,16 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
 
         Reconnect();
         _actedOn = _server.Process;
-        if (_server is { IsReadOnly: true, IsReceiving: false, IsSourceEnabled: false, IsReplicaEnabled: false, LinkAccounts.Count: 0 })
+        if (
+            _server is
+            {
+                IsReadOnly: true,
+                IsReceiving: false,
+                IsSourceEnabled: false,
+                IsReplicaEnabled: false,
+                LinkAccounts.Count: 0
+            }
+        )
         {
             return;
         }
@@ -70,10 +82,13 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
         _server.IsReplicaEnabled = false;
     }
 
-    public override Task DonateAsync(TermRecord record) => ChangeAsync(what: null, () => _server.LinkAccounts.Add($"fetch_{record.Term}"));
+    public override Task DonateAsync(TermRecord record) =>
+        ChangeAsync(what: null, () => _server.LinkAccounts.Add($"fetch_{record.Term}"));
 
     public override Task FetchAsync(TermRecord record) =>
-        ChangeAsync($"fetches from {record.Donor!.Name}", () => Link(record.Donor.Host, $"fetch_{record.Term}", acknowledges: false, ReplicaRoute.Direct));
+        ChangeAsync($"fetches from {record.Donor!.Name}", () =>
+            Link(record.Donor.Host, $"fetch_{record.Term}", acknowledges: false, ReplicaRoute.Direct)
+        );
 
     public override async Task LeadAsync(TermRecord record)
     {
@@ -118,7 +133,11 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
                 BeginCommit(record.Term);
             }
         });
-        if (_commit is not var (process, done) || process != _server.Process || !await UntilAsync(() => done.Task.IsCompleted, TimeSpan.FromMilliseconds(200)))
+        if (
+            _commit is not var (process, done)
+            || process != _server.Process
+            || !await UntilAsync(() => done.Task.IsCompleted, TimeSpan.FromMilliseconds(200))
+        )
         {
             return false;
         }
@@ -140,9 +159,13 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
     }
 
     public override Task FollowAsync(TermRecord record, ReplicaRoute route) =>
-        ChangeAsync(
-            $"follows term {record.Term}",
-            () => Link(HostOf(record, route), route.Source is null ? $"link_{record.Term}" : Ordinary, route.Source is null && record.Rules.AcknowledgersOf(record.Primary).Contains(Name), route)
+        ChangeAsync($"follows term {record.Term}", () =>
+            Link(
+                HostOf(record, route),
+                route.Source is null ? $"link_{record.Term}" : Ordinary,
+                route.Source is null && record.Rules.AcknowledgersOf(record.Primary).Contains(Name),
+                route
+            )
         );
 
     protected override bool CanFollow(Server source, TermRecord record) => _refused != $"link_{record.Term}";
@@ -152,7 +175,12 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
         _refused = _server.IsRefused ? _server.AgentLink : null;
         var relay = _server.IsSourceEnabled ? [] : _server.Relay.Where(entry => !_server.HasApplied(entry)).ToList();
         var isOperators = state.Duty == Duty.Follow && state.Process == $"{_server.Process.Id}";
-        if (state.IsEnrolled && !isOperators && relay.Count > 0 && _server is { IsReceiving: false, IsApplying: false, HasApplierError: false })
+        if (
+            state.IsEnrolled
+            && !isOperators
+            && relay.Count > 0
+            && _server is { IsReceiving: false, IsApplying: false, HasApplierError: false }
+        )
         {
             _server.ResumeApplier();
             relay.RemoveAll(_server.HasApplied);
@@ -165,7 +193,9 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
         {
             Backlog = relay.Count > 0 ? applied : null,
             Retention = $"{_server.Host.Boots}",
-            Route = _server.IsRefused ? null : new(source, _server.IsReceiving, _server.IsApplying || _server.HasApplierError),
+            Route = _server.IsRefused
+                ? null
+                : new(source, _server.IsReceiving, _server.IsApplying || _server.HasApplierError),
             HasForeignLink = _server.AgentLink is null,
         };
     }

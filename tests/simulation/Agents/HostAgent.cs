@@ -116,7 +116,10 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
         if (server is not OpenGaussServer)
         {
             services.AddSingleton<IElectedServer>(provider =>
-                SimMember.Beside(server, process, () => provider.GetRequiredService<OperationDesk>().State.HalfBuiltBy is not null));
+                SimMember.Beside(server, process, () =>
+                    provider.GetRequiredService<OperationDesk>().State.HalfBuiltBy is not null
+                )
+            );
         }
 
         if (site.Setup.IsSupervised)
@@ -209,7 +212,7 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
         protected override void Replace(string path, byte[] content)
         {
             // The reserve for a full disk is simulated only for the promises.
- if (host.IsDiskFull && Path.GetFileName(path) != VoterName)
+            if (host.IsDiskFull && Path.GetFileName(path) != VoterName)
             {
                 throw new IOException("No space left on device");
             }

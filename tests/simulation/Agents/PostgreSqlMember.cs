@@ -5,7 +5,8 @@ using Ham4Db.Simulator.Servers;
 namespace Ham4Db.Simulator.Agents;
 
 /// <summary>PostgreSQL in elections.</summary>
-internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent, Func<bool> isHalfBuilt) : SimMember(server, agent, isHalfBuilt)
+internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent, Func<bool> isHalfBuilt)
+    : SimMember(server, agent, isHalfBuilt)
 {
     private readonly PostgreSqlServer _server = server;
     private int? _proof;
@@ -16,7 +17,8 @@ internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent
     public override Task EnrollAsync(VoterState state)
     {
         _server.StartsInert = true;
-        _server.LeadingProcess = state.Duty == Duty.Lead && state.Process == $"{_server.Process.Id}" ? _server.Process : null;
+        _server.LeadingProcess =
+            state.Duty == Duty.Lead && state.Process == $"{_server.Process.Id}" ? _server.Process : null;
         return Task.CompletedTask;
     }
 
@@ -66,7 +68,9 @@ internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent
     public override Task DonateAsync(TermRecord record) => Task.CompletedTask;
 
     public override Task FetchAsync(TermRecord record) =>
-        ChangeAsync($"fetches from {record.Donor!.Name}", () => _server.SetSource(record.Donor.Host, isStopped: false, "ham4db_fetch"));
+        ChangeAsync($"fetches from {record.Donor!.Name}", () =>
+            _server.SetSource(record.Donor.Host, isStopped: false, "ham4db_fetch")
+        );
 
     public override async Task LeadAsync(TermRecord record)
     {
@@ -79,7 +83,10 @@ internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent
             _server.IsResuming = false;
             _server.SetSource(address: null, isStopped: false);
             Configure(record, isOpen);
-            var earlier = _server.Senders.Links.FindAll(link => link.Name.StartsWith("ham4db_", StringComparison.Ordinal) && !link.Name.StartsWith($"ham4db_{record.Term}_", StringComparison.Ordinal));
+            var earlier = _server.Senders.Links.FindAll(link =>
+                link.Name.StartsWith("ham4db_", StringComparison.Ordinal)
+                && !link.Name.StartsWith($"ham4db_{record.Term}_", StringComparison.Ordinal)
+            );
             earlier.ForEach(_server.Senders.Close);
             _server.Promote();
         });
@@ -106,15 +113,13 @@ internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent
         return _server.Senders.Links.Exists(link => NamesOf(record).Contains(link.Name) && link.Acknowledged >= _proof);
     }
 
-    public override Task OpenAsync(TermRecord record) =>
-        ChangeAsync("opens the server", () =>
+    public override Task OpenAsync(TermRecord record) => ChangeAsync("opens the server", () =>
         {
             _server.OpenedAt = _proof;
             Configure(record, isOpen: true);
         });
 
-    public override Task PauseAsync(TermRecord record) =>
-        ChangeAsync("pauses the writes", () =>
+    public override Task PauseAsync(TermRecord record) => ChangeAsync("pauses the writes", () =>
         {
             _proof = null;
             _server.SetStandbyNames(PostgreSqlServer.Nobody);
@@ -122,13 +127,23 @@ internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent
 
     public override Task FollowAsync(TermRecord record, ReplicaRoute route) =>
         ChangeAsync($"follows term {record.Term}", () =>
-            _server.SetSource(HostOf(record, route), !route.Receives, route.Source is null ? NameOf(record, Name) : "ham4db_cascade"));
+            _server.SetSource(
+                HostOf(record, route),
+                !route.Receives,
+                route.Source is null ? NameOf(record, Name) : "ham4db_cascade"
+            )
+        );
 
     // Two promotions that do not know of each other choose the same timeline number.
     protected override bool CanFollow(Server source, TermRecord record)
     {
-        var (timeline, start) = (_server.Log[^1].Origin, _server.Log.FindIndex(entry => entry.Origin == _server.Log[^1].Origin));
-        var sharesTimelines = source.Log.ElementAtOrDefault(start).Origin == timeline && source.Log.ElementAtOrDefault(start - 1).Origin == _server.Log.ElementAtOrDefault(start - 1).Origin;
+        var (timeline, start) = (
+            _server.Log[^1].Origin,
+            _server.Log.FindIndex(entry => entry.Origin == _server.Log[^1].Origin)
+        );
+        var sharesTimelines =
+            source.Log.ElementAtOrDefault(start).Origin == timeline
+            && source.Log.ElementAtOrDefault(start - 1).Origin == _server.Log.ElementAtOrDefault(start - 1).Origin;
         return sharesTimelines && (CountMarked() == _server.Log.Count || _acted == record.Term);
     }
 
@@ -137,8 +152,11 @@ internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent
         _acted = state.Acted;
         var role = _server switch
         {
-            _ when Leads || (!_server.StartsInert && !_server.IsStandby) =>
-                _server.StandbyNames == PostgreSqlServer.Nobody || _server.IsDefaultReadOnly ? ServerRole.Leading : ServerRole.Open,
+            _ when Leads || (!_server.StartsInert && !_server.IsStandby) => _server.StandbyNames
+                == PostgreSqlServer.Nobody
+            || _server.IsDefaultReadOnly
+                ? ServerRole.Leading
+                : ServerRole.Open,
             { IsStandby: true } => _server.SourceHost is null ? ServerRole.Inert : ServerRole.Following,
             _ => _server.IsResuming ? ServerRole.Restarted : ServerRole.Forked,
         };
@@ -150,7 +168,9 @@ internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent
         // A standby that may have received a marker knows its term only when it has replayed that.
         var applied = new Position(_server.Log[_server.Replayed - 1].Term, _server.Replayed);
         var hasBacklog = _server.Replayed < _server.Log.Count;
-        var source = _server is { AgentLink: null or "ham4db_cascade", SourceHost: { } host } ? $"{host}:{_server.Port}" : null;
+        var source = _server is { AgentLink: null or "ham4db_cascade", SourceHost: { } host }
+            ? $"{host}:{_server.Port}"
+            : null;
         return new(role, hasBacklog && applied.Term < state.Acted ? null : new(applied.Term, CountMarked()))
         {
             Backlog = hasBacklog ? applied : null,
@@ -159,16 +179,20 @@ internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent
         };
     }
 
-    private static string NameOf(TermRecord record, string member) => $"ham4db_{record.Term}_{record.Rules.Members.TakeWhile(other => other.Name != member).Count()}";
+    private static string NameOf(TermRecord record, string member) =>
+        $"ham4db_{record.Term}_{record.Rules.Members.TakeWhile(other => other.Name != member).Count()}";
 
-    private static IEnumerable<string> NamesOf(TermRecord record) => record.Rules.AcknowledgersOf(record.Primary).Select(member => NameOf(record, member));
+    private static IEnumerable<string> NamesOf(TermRecord record) =>
+        record.Rules.AcknowledgersOf(record.Primary).Select(member => NameOf(record, member));
 
     // A promotion that died before its marker has written WAL that belongs to no term.
     private int CountMarked()
     {
         var term = _server.Log[_server.Replayed - 1].Term;
         var marker = _server.Log.FindIndex(entry => entry.Term == term);
-        return term > 0 || _server.StartsInert ? _server.Log.FindLastIndex(entry => entry.Origin == _server.Log[marker].Origin) + 1 : _server.Log.Count;
+        return term > 0 || _server.StartsInert
+            ? _server.Log.FindLastIndex(entry => entry.Origin == _server.Log[marker].Origin) + 1
+            : _server.Log.Count;
     }
 
     private void Configure(TermRecord record, bool isOpen)

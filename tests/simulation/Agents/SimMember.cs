@@ -22,7 +22,9 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
     protected string Name => $"{server.Key()}";
 
     public static SimMember Beside(Server server, SimProcess agent, Func<bool> isHalfBuilt) =>
-        server is BinlogServer binlog ? new BinlogMember(binlog, agent, isHalfBuilt) : new PostgreSqlMember((PostgreSqlServer)server, agent, isHalfBuilt);
+        server is BinlogServer binlog
+            ? new BinlogMember(binlog, agent, isHalfBuilt)
+            : new PostgreSqlMember((PostgreSqlServer)server, agent, isHalfBuilt);
 
     public Task<string?> WhyNotEnrollAsync() => Task.FromResult<string?>(null);
 
@@ -72,10 +74,20 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
         return reply.Value;
 
         SourceLook? Answer() =>
-            source.LedTerm == record.Term ? new(new(record.Term, source.Log.Count), CanFollow(source, record), source.IsWritable && source.Senders.Links.Exists(link => source is WalServer wal ? wal.WaitsFor(link) : link.Acknowledges)) : null;
+            source.LedTerm == record.Term
+                ? new(
+                    new(record.Term, source.Log.Count),
+                    CanFollow(source, record),
+                    source.IsWritable
+                        && source.Senders.Links.Exists(link =>
+                            source is WalServer wal ? wal.WaitsFor(link) : link.Acknowledges
+                        )
+                )
+                : null;
     }
 
-    public Task RebuildAsync(TermRecord record, CancellationToken cancellationToken) => throw new NotSimulatedException("A rebuild by the agent");
+    public Task RebuildAsync(TermRecord record, CancellationToken cancellationToken) =>
+        throw new NotSimulatedException("A rebuild by the agent");
 
     protected abstract ServerLook Look(VoterState state);
 
@@ -88,7 +100,10 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
     protected async Task<bool> AnswersAsync()
     {
         await PauseAsync(0.3, 3);
-        await UntilAsync(() => !server.Process.IsStopped || server.Process.IsDead || server.Process.IsSignaled, StatementTimeout);
+        await UntilAsync(
+            () => !server.Process.IsStopped || server.Process.IsDead || server.Process.IsSignaled,
+            StatementTimeout
+        );
         return server.IsResponsive;
     }
 
@@ -115,7 +130,11 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
     {
         var process = server.Process;
         server.IsOwedStart = true;
-        World.TellChange(server.Host, server, isOrderly ? "restarts the server to seal it" : "kills the server to seal it");
+        World.TellChange(
+            server.Host,
+            server,
+            isOrderly ? "restarts the server to seal it" : "kills the server to seal it"
+        );
         if (isOrderly)
         {
             server.ShutDown();

@@ -72,7 +72,9 @@ internal sealed class SimulateCommand : Command
             _engine,
             _faults,
             _protected,
-            _unprotected, _elections, _first,
+            _unprotected,
+            _elections,
+            _first,
             _only,
             _vary,
             _transcripts,
@@ -157,7 +159,8 @@ internal sealed class SimulateCommand : Command
         return 1;
 
         bool IsWanted(Scenario scenario) =>
-            (engine is null || scenario.Setup.Engine == engine) && (scenario.Setup.HoldsElections || !arguments.GetValue(_elections))
+            (engine is null || scenario.Setup.Engine == engine)
+            && (scenario.Setup.HoldsElections || !arguments.GetValue(_elections))
             && (kinds.Length == 0 || scenario.Faults.Any(fault => kinds.Contains(fault.Kind)))
             && !arguments.GetValue(scenario.Setup.IsProtected ? _unprotected : _protected);
 

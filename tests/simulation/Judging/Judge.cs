@@ -85,7 +85,10 @@ internal sealed class Judge : IDisposable
 
     private async Task<bool> AwaitElectionsAsync()
     {
-        bool IsLinked() => Truth.World.Servers.TrueForAll(server => server.LedTerm is not null || (server.AgentLink is not null && server.Receiver.IsConnected));
+        bool IsLinked() =>
+            Truth.World.Servers.TrueForAll(server =>
+                server.LedTerm is not null || (server.AgentLink is not null && server.Receiver.IsConnected)
+            );
         await Scheduler.UntilAsync(IsLinked, SettleLimit);
         await Scheduler.DelayAsync(Truth.Notice);
         return await AwaitHealthAsync(Truth.Now + SettleLimit, IsLinked);

@@ -14,6 +14,7 @@ internal sealed class PatienceRule(Truth truth)
     private TimeSpan _unavailable;
     private TimeSpan _lookedAt;
     private bool _wasUnavailable;
+    private bool _hasOpened;
 
     public void OnChange()
     {
@@ -26,8 +27,11 @@ internal sealed class PatienceRule(Truth truth)
             _primary = primary;
             _reignedSince = truth.Now;
             _unavailable = TimeSpan.Zero;
+            _hasOpened = false;
         }
 
+        // An elected PostgreSQL candidate is promoted before it may commit. Until then, no client depends on it.
+        _hasOpened |= primary is not PostgreSqlServer { StartsInert: true, StandbyNames: PostgreSqlServer.Nobody };
         _wasUnavailable =
             !primary.IsResponsive
             || primary.IsOutOfSpace
@@ -47,7 +51,7 @@ internal sealed class PatienceRule(Truth truth)
             FaultKind.LoseSite,
             FaultKind.Drill
         );
-        if (_primary is null || isOrdered || HasCrashed(_primary) || IsDocumentedLimit())
+        if (_primary is null || !_hasOpened || isOrdered || HasCrashed(_primary) || IsDocumentedLimit())
         {
             return;
         }

@@ -30,7 +30,7 @@ internal static class ManagerOptions
             RecoverIntermediateMasterClusterFilters = ["*"],
             AutoRebuildClusterFilters = setup.RebuildsAutomatically ? ["*"] : [],
             ElectionClusterFilters = setup.HoldsElections ? ["*"] : [],
- RecoverNonWriteableMaster = setup.ReopensPrimary,
+            RecoverNonWriteableMaster = setup.ReopensPrimary,
             RecoveryPeriodBlockSeconds = setup.RepeatsFailovers ? 1 : defaults.RecoveryPeriodBlockSeconds,
             IsRecoveryPeriodBlockSet = setup.RepeatsFailovers,
             DataLossPolicy = setup.RequiresNoLoss ? DataLossPolicy.Require : DataLossPolicy.Prefer,

@@ -31,7 +31,11 @@ internal sealed record Scenario(int Seed, Setup Setup, IReadOnlyList<Fault> Faul
         int.TryParse(round, out var seed) ? ScenarioDrawer.Draw(seed) : Read(round);
 
     /// <summary>The same round with elections, if its cluster can hold them.</summary>
-    public Scenario WithElections() => this with { Setup = Setup with { HoldsElections = Setup is { IsProtected: true, Engine: not SimEngine.OpenGauss } } };
+    public Scenario WithElections() =>
+        this with
+        {
+            Setup = Setup with { HoldsElections = Setup is { IsProtected: true, Engine: not SimEngine.OpenGauss } },
+        };
 
     public void Write(string file) => File.WriteAllText(file, JsonSerializer.Serialize(this, Indented) + "\n");
 

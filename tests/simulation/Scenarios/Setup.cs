@@ -174,7 +174,7 @@ internal sealed record Setup(SimEngine Engine)
             HostsStore ? "the store on the cluster" : "",
             HasAgents ? "agents" : "no agents",
             HoldsElections ? "elections" : "",
- IsSupervised ? "watchdogs and restarts" : "",
+            IsSupervised ? "watchdogs and restarts" : "",
             HasRouter ? "HAProxy" : "",
             ReportingServer > 0 ? $"db{ReportingServer} only reports" : "",
             PriorityServer > 0 ? $"db{PriorityServer} has priority" : "",

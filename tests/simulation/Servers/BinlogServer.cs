@@ -183,7 +183,7 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
         StopApplier();
         DiscardRelayLog();
         SourceHost = address;
- AgentLink = null;
+        AgentLink = null;
         RunsEvents &= address is null;
         LastSource = null;
         IsRefused = false;
@@ -197,7 +197,8 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
         Apply();
     }
 
-    public override bool Admits(Server replica) => replica.AgentLink is not { } account || account == "repl" || LinkAccounts.Contains(account);
+    public override bool Admits(Server replica) =>
+        replica.AgentLink is not { } account || account == "repl" || LinkAccounts.Contains(account);
 
     /// <summary>Logs a transaction that waits for a replica like any other.</summary>
     public void Commit(long term, Action<bool> answer)
@@ -265,9 +266,9 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
             ChangeSource(source);
             Replace(log);
             RunsEvents = ranEvents;
- AgentLink = link;
- LinkAccounts.Clear();
- LinkAccounts.UnionWith(accounts);
+            AgentLink = link;
+            LinkAccounts.Clear();
+            LinkAccounts.UnionWith(accounts);
             Files.Clear();
             Files.AddRange(files);
         }

@@ -88,7 +88,15 @@ internal sealed class MariaDbServer(World world, Host host, Setup setup) : Binlo
 
     // The high bits of the sequence number are the term.
     public override void WriteMarker(long term) =>
-        Append(Log[^1].Term < term ? NewTransaction(row: 0) with { Number = term << 36, Term = term } : NewTransaction(row: 0));
+        Append(
+            Log[^1].Term < term
+                ? NewTransaction(row: 0) with
+                {
+                    Number = term << 36,
+                    Term = term,
+                }
+                : NewTransaction(row: 0)
+        );
 
     protected override bool Wants(Entry entry) => true;
 

@@ -25,7 +25,8 @@ internal sealed class MySqlServer(World world, Host host, Setup setup) : BinlogS
     protected override bool Wants(Entry entry) =>
         !HasApplied(entry) && !Relay.Any(held => held.Origin == entry.Origin && held.Number == entry.Number);
 
-    protected override Entry NewTransaction(long row) => new(Number, _lastOwn + 1, row, Process.Clock.GetUtcNow(), Log[^1].Term);
+    protected override Entry NewTransaction(long row) =>
+        new(Number, _lastOwn + 1, row, Process.Clock.GetUtcNow(), Log[^1].Term);
 
     protected override void Append(Entry entry)
     {

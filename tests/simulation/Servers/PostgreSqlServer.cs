@@ -79,7 +79,12 @@ internal sealed class PostgreSqlServer(World world, Host host, Setup setup) : Wa
 
     public override Backup TakeBackup()
     {
-        var (backup, signal, source, isStopped) = (base.TakeBackup(), Signal, AgentLink is null ? SourceHost : null, IsReceiverStopped);
+        var (backup, signal, source, isStopped) = (
+            base.TakeBackup(),
+            Signal,
+            AgentLink is null ? SourceHost : null,
+            IsReceiverStopped
+        );
 
         return backup with
         {

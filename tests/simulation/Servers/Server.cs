@@ -338,7 +338,7 @@ internal abstract class Server : IListener
         HasCrashed = Phase != ServerPhase.Stopping;
         Phase = ServerPhase.Down;
         Exits++;
- LedTerm = null;
+        LedTerm = null;
         ShuttingDown = null;
         Waiting.Clear();
         Receiver.Disconnect();

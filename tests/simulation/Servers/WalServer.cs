@@ -65,7 +65,7 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
 
     public bool WaitsFor(Server standby) => _waitedFor.Includes(standby.LinkName);
 
- public bool WaitsFor(Link link) => _waitedFor.Includes(link.Name);
+    public bool WaitsFor(Link link) => _waitedFor.Includes(link.Name);
 
     /// <summary>The number of leading records that two servers share.</summary>
     public int CountShared(IReadOnlyList<Entry> other) =>
@@ -101,7 +101,8 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
     }
 
     /// <summary>Writes a record that commits no row.</summary>
-    public void WriteRecord() => Append(new Entry(WrittenTimeline, Log[^1].Number, Row: 0, Process.Clock.GetUtcNow(), Log[^1].Term));
+    public void WriteRecord() =>
+        Append(new Entry(WrittenTimeline, Log[^1].Number, Row: 0, Process.Clock.GetUtcNow(), Log[^1].Term));
 
     /// <summary>Requests the promotion, which first replays the rest of the log.</summary>
     public void Promote()

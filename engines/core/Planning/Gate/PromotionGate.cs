@@ -35,7 +35,9 @@ public static class PromotionGate
 
     /// <summary>Why the agents must not elect a successor yet; null if they may. They decide whether that is safe.</summary>
     public static PlanBlocker? CheckPatience(ClusterMember primary, PrimaryOutage outage, GatePolicy policy) =>
-        CheckFleet(primary, outage, policy) ?? CheckTolerance(primary, outage, policy) ?? CheckManagers(primary, outage, policy);
+        CheckFleet(primary, outage, policy)
+        ?? CheckTolerance(primary, outage, policy)
+        ?? CheckManagers(primary, outage, policy);
 
     /// <summary>Why a primary would not be replaced if it were killed now; null if it would be.</summary>
     /// <param name="topology">The cluster.</param>

@@ -179,7 +179,11 @@ public sealed class ReplicaAttachment(
         var key = server.Key;
         var isAttached = isPointed && Replicates(server);
         // An openGauss standby finds its source automatically, and so does a member whose agent votes.
-        if (key.Engine == DatabaseEngine.OpenGauss || topology.Members.GetValueOrDefault(key) is { IsUnderElections: true } || (isAttached && key.Engine == DatabaseEngine.PostgreSql))
+        if (
+            key.Engine == DatabaseEngine.OpenGauss
+            || topology.Members.GetValueOrDefault(key) is { IsUnderElections: true }
+            || (isAttached && key.Engine == DatabaseEngine.PostgreSql)
+        )
         {
             return;
         }
@@ -212,7 +216,8 @@ public sealed class ReplicaAttachment(
             || list.Count == 0
             || name.Length == 0
             || list.Includes(name)
-            || ManagedStandbyNames.AreUsedBy(primary) || primary.IsUnderElections
+            || ManagedStandbyNames.AreUsedBy(primary)
+            || primary.IsUnderElections
             || !others.All(replica => list.Includes(replica.Snapshot.SemiSync.StandbyName))
         )
         {

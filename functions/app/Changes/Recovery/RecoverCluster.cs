@@ -70,7 +70,9 @@ public static class RecoverCluster
 
         if (opened.HoldsElections && input.Request.Kind is RecoveryKind.DeadPrimary or RecoveryKind.ReadOnlyPrimary)
         {
-            var (result, _) = opened.RunsPreHooks ? await run.StepAsync<HookReport>(DurableNames.RunPreHooks, input) : (StepResult.Done, null);
+            var (result, _) = opened.RunsPreHooks
+                ? await run.StepAsync<HookReport>(DurableNames.RunPreHooks, input)
+                : (StepResult.Done, null);
             return result.IsDone ? await run.ElectAsync(input, outcome) : outcome.With(result.Reason);
         }
 

@@ -15,14 +15,26 @@ public sealed partial class ClusterEntity
         });
         if (hasChanged)
         {
-            var message = change.Election is null ? "The agents no longer elect the primary." : "The agents elect the primary from now on.";
-            await store.Audit.AddAsync(new AuditRecord(Now, "elections", Key.ClusterId, decided.Term!.Key, RecoveryRequest.AutomaticActor, message), CancellationToken.None);
+            var message = change.Election is null
+                ? "The agents no longer elect the primary."
+                : "The agents elect the primary from now on.";
+            await store.Audit.AddAsync(
+                new AuditRecord(
+                    Now,
+                    "elections",
+                    Key.ClusterId,
+                    decided.Term!.Key,
+                    RecoveryRequest.AutomaticActor,
+                    message
+                ),
+                CancellationToken.None
+            );
         }
     }
 
     /// <summary>Takes a term that the agents have elected.</summary>
     /// <returns>Whether it is the stored term now.</returns>
- public async Task<bool> FollowElection(ElectedTerm elected)
+    public async Task<bool> FollowElection(ElectedTerm elected)
     {
         OperationRecord? superseded = null;
         var decided = await DecideAsync(state =>
@@ -32,7 +44,7 @@ public sealed partial class ClusterEntity
             return next;
         });
         await SaveEndedAsync(superseded);
- return decided.Term?.Election?.Number == elected.Number;
+        return decided.Term?.Election?.Number == elected.Number;
     }
 
     /// <summary>Notes a member that needs a rebuild.</summary>

@@ -90,7 +90,7 @@ public sealed partial class ClusterEntity(
             RunsPreHooks = RecoveryHooks.Precede(options, open.Request),
             RunsPostHooks = RecoveryHooks.Follow(options, open.Request),
             SoFar = RecoveryTransitions.SoFar(state, active),
- HoldsElections = state.HoldsElections(),
+            HoldsElections = state.HoldsElections(),
         };
     }
 

@@ -40,7 +40,7 @@ internal static class StoredHealth
                 Blockers = view.Record.Outlook?.Blockers ?? [],
                 Hold = IsRetryPause(view, global) ? null : HoldOf(view, global),
                 Refusal = FindRefusal(view),
- ElectionWait = view.Record.ElectionWait,
+                ElectionWait = view.Record.ElectionWait,
                 InDoubt = view.State.FindUnsettled()?.Recovery.Plan,
                 Tolerance = view.Topology.Primary is { IsLastCheckValid: false }
                     ? Policies.ForGate(view.Options, view.Topology, isWithoutStore: false).Tolerance

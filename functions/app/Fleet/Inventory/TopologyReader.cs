@@ -363,7 +363,7 @@ public sealed class TopologyReader(
             IsRebuildAutomatic = isRebuilding && state.IsRebuilding(member.Key, RecoveryRequest.AutomaticActor),
             IsDonor = state.IsDonor(member.Key),
             HoldsTerm = state.Term?.Key == member.Key,
- IsUnderElections = state.HoldsElections(),
+            IsUnderElections = state.HoldsElections(),
             IsExpected = member.IsExpected || state.Term?.Key == member.Key,
             InheritedGtidSet = state.Term?.Key == member.Key ? state.Term.Inherited : "",
             LostAtRestart = state.HoldsElections() ? "" : TermView.FindLost(member, members, state),

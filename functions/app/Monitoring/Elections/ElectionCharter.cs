@@ -30,14 +30,29 @@ public sealed class ElectionCharter(
     public void Begin(ClusterTopology topology, DurableTaskClient client, CancellationToken cancellationToken)
     {
         var state = cluster.State;
-        var isChosen = options.ElectionClusterFilters.Count > 0 && ClusterNames.Of(options, topology).AreChosenBy(options.ElectionClusterFilters);
-        var isWanted = isChosen && state is { Term.IsProtected: true, Desired.Durability: { Acknowledgers: > 0, WhenTooFew: ShortfallPolicy.Block } };
+        var isChosen =
+            options.ElectionClusterFilters.Count > 0
+            && ClusterNames.Of(options, topology).AreChosenBy(options.ElectionClusterFilters);
+        var isAllowed =
+            isChosen && state.Desired.Durability is { Acknowledgers: > 0, WhenTooFew: ShortfallPolicy.Block };
+
+        // A cluster that loses its protection during an outage keeps its elections until they have ended that outage.
+        var isClosed = topology.Primary is not { IsLastCheckValid: true, Snapshot.IsReadOnly: false };
+        var isWanted = isAllowed && (state.Term is { IsProtected: true } || (state.HoldsElections() && isClosed));
         Obstacle = isWanted && !state.HoldsElections() ? Obstacle : null;
 
         // A manager without the shared store may have an outdated desired state.
-        var isCurrent = store.DetachedSince is null && terms.IsLearned && state is { Term: not null, ActiveRecovery: null, ActiveOperation: null };
+        var isCurrent =
+            store.DetachedSince is null
+            && terms.IsLearned
+            && state is { Term: not null, ActiveRecovery: null, ActiveOperation: null };
         var isDue = state.HoldsElections() ? !isWanted : isWanted && IsWhole(state, topology);
-        if (isCurrent && isDue && _running.IsCompleted && starts.May("charter", Obstacle is null ? Again : AfterRefusal))
+        if (
+            isCurrent
+            && isDue
+            && _running.IsCompleted
+            && starts.May("charter", Obstacle is null ? Again : AfterRefusal)
+        )
         {
             _running = isWanted ? BeginAsync(state, topology, client, cancellationToken) : EndAsync(state, topology);
             background.Observe(_running);
@@ -48,27 +63,44 @@ public sealed class ElectionCharter(
         state is { Demoted: [], Term.OwedSince: null }
         && topology.Primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false, HoldsTerm: true } primary
         && topology.Members.Values.All(member =>
-            member is { IsLastCheckValid: true, IsRebuilding: false } && (member.Key == primary.Key || topology.IsDescendantOf(member.Key, primary.Key)));
+            member is { IsLastCheckValid: true, IsRebuilding: false }
+            && (member.Key == primary.Key || topology.IsDescendantOf(member.Key, primary.Key))
+        );
 
-    private async Task BeginAsync(ClusterState state, ClusterTopology topology, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task BeginAsync(
+        ClusterState state,
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         var rules = ElectionWishes.Of(state, topology).Rules with { Revision = 1 };
         var seen = await driver.CreatePass(topology).LookAsync(rules);
-        var obstacles = rules.Members.Select(member => seen.Of(member.Name) switch
-        {
-            null => $"The agent of {member.Name} cannot vote: {voters.FindFailure(member.Name) ?? "it does not respond."}",
-            { Problem: { } problem } => $"The agent of {member.Name} cannot vote: {VisibleText.Of(problem)}",
-            { Log: null } => $"The agent of {member.Name} cannot read its server's log.",
-            _ => null,
-        });
-        Obstacle = driver.FindLink(topology) is null ? "The configuration names no replication account." : obstacles.FirstOrDefault(obstacle => obstacle is not null);
+        var obstacles = rules.Members.Select(member =>
+            seen.Of(member.Name) switch
+            {
+                null =>
+                    $"The agent of {member.Name} cannot vote: {voters.FindFailure(member.Name) ?? "it does not respond."}",
+                { Problem: { } problem } => $"The agent of {member.Name} cannot vote: {VisibleText.Of(problem)}",
+                { Log: null } => $"The agent of {member.Name} cannot read its server's log.",
+                _ => null,
+            }
+        );
+        Obstacle = driver.FindLink(topology) is null
+            ? "The configuration names no replication account."
+            : obstacles.FirstOrDefault(obstacle => obstacle is not null);
         if (Obstacle is null)
         {
             var first = Planner.First(rules, $"{state.Term!.Key}", seen, Guid.Parse(random.NewId())) with
             {
                 Cascaded = [.. topology.Members.Keys.Where(key => topology.DepthOf(key) > 1).Select(key => $"{key}")],
             };
-            await cluster.SignalAsync(client, ClusterOperations.SetElections, new SetElections(state.Epoch, StoredElection.Of(first)), cancellationToken);
+            await cluster.SignalAsync(
+                client,
+                ClusterOperations.SetElections,
+                new SetElections(state.Epoch, StoredElection.Of(first)),
+                cancellationToken
+            );
         }
     }
 

@@ -34,7 +34,11 @@ public sealed class ElectionGate(
     {
         Failure = null;
         var key = newest is null ? default : AgentVoters.KeyOf(newest.Primary, ElectionDriver.EngineOf(topology));
-        if (newest is null || !topology.Members.TryGetValue(key, out var primary) || !cluster.Instances.TryGetValue(key, out var probed))
+        if (
+            newest is null
+            || !topology.Members.TryGetValue(key, out var primary)
+            || !cluster.Instances.TryGetValue(key, out var probed)
+        )
         {
             return null;
         }
@@ -46,19 +50,28 @@ public sealed class ElectionGate(
             Outage = outages.Describe(probed),
             NoticedAt = probed.TroubleSince,
         };
-        var isHeard = topology.LocalReplicasOf(key).Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true });
+        var isHeard = topology
+            .LocalReplicasOf(key)
+            .Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true });
         if (primary.IsLastCheckValid || !(request.ReplacesStuck() || (request.Outage is not null && !isHeard)))
         {
             return null;
         }
 
         var policy = Policies.ForGate(options, topology, isWithoutStore: false);
-        var blocker = request.ReplacesStuck() ? PromotionGate.CheckStuckPrimary(primary, policy) : PromotionGate.CheckPatience(primary, request.Outage!, policy);
+        var blocker = request.ReplacesStuck()
+            ? PromotionGate.CheckStuckPrimary(primary, policy)
+            : PromotionGate.CheckPatience(primary, request.Outage!, policy);
         Failure = blocker is null ? request : null;
-        return blocker is null ? null : new BlockedRecovery(key, request.Code, blocker.Reason, "", time.GetUtcNow(), Until: null)
-        {
-            ToleranceEndsAt = blocker.Code == BlockerCode.WithinTolerance && request.Outage is { } outage ? time.GetUtcNow() + policy.ToleranceFor(outage) - outage.Duration : null,
-        };
+        return blocker is null
+            ? null
+            : new BlockedRecovery(key, request.Code, blocker.Reason, "", time.GetUtcNow(), Until: null)
+            {
+                ToleranceEndsAt =
+                    blocker.Code == BlockerCode.WithinTolerance && request.Outage is { } outage
+                        ? time.GetUtcNow() + policy.ToleranceFor(outage) - outage.Duration
+                        : null,
+            };
     }
 
     /// <summary>The recovery for an election that the decision table has found due.</summary>
@@ -88,24 +101,35 @@ public sealed class ElectionGate(
             return $"The active site has restarted, and the site of {silent.Key} is silent and may have been promoted. If it was not, begin a new downtime for {silent.Key}.";
         }
 
-        var finding = new Finding { ClusterId = cluster.Id, Instance = request.Primary, Code = request.Code, Description = "", Counts = new() };
+        var finding = new Finding
+        {
+            ClusterId = cluster.Id,
+            Instance = request.Primary,
+            Code = request.Code,
+            Description = "",
+            Counts = new(),
+        };
         var period = TimeSpan.FromSeconds(options.RecoveryPeriodBlockSeconds);
         return AutoRecoveryPolicy.WhyNot(finding, request.Kind, options, request.ClusterName, request.ClusterAlias)
-            ?? RecoveryGate.Refuse(cluster.State with { ActiveRecovery = null }, request, Global, period, time.GetUtcNow())?.Reason;
+            ?? RecoveryGate
+                .Refuse(cluster.State with { ActiveRecovery = null }, request, Global, period, time.GetUtcNow())
+                ?.Reason;
     }
 
     /// <summary>Whether a hook or a webhook can forbid the election, so that it has to wait for its recovery.</summary>
     public bool NeedsConsent(RecoveryRequest request) =>
         RecoveryHooks.Precede(options, request)
-        || outbox.RequiresApproval(new RecoveryRecord
-        {
-            Uid = request.Uid,
-            ClusterId = request.ClusterId,
-            ClusterName = request.ClusterName,
-            ClusterAlias = request.ClusterAlias,
-            Kind = request.Kind,
-            Failed = request.Primary,
-        });
+        || outbox.RequiresApproval(
+            new RecoveryRecord
+            {
+                Uid = request.Uid,
+                ClusterId = request.ClusterId,
+                ClusterName = request.ClusterName,
+                ClusterAlias = request.ClusterAlias,
+                Kind = request.Kind,
+                Failed = request.Primary,
+            }
+        );
 
     private RecoveryRequest Describe(TermRecord newest, ClusterTopology topology, RecoveryKind kind)
     {

@@ -8,7 +8,13 @@ using Ham4Db.Functions.Publishing;
 namespace Ham4Db.Functions.Monitoring;
 
 /// <summary>Tells the store and the routers what the agents have decided. No pass waits for any of this.</summary>
-public sealed class ElectionRecords(MonitoredCluster cluster, StartThrottle starts, PrimaryAnnouncer announcer, BackgroundTasks background, FleetStore store)
+public sealed class ElectionRecords(
+    MonitoredCluster cluster,
+    StartThrottle starts,
+    PrimaryAnnouncer announcer,
+    BackgroundTasks background,
+    FleetStore store
+)
 {
     private static readonly TimeSpan Again = TimeSpan.FromSeconds(1);
 
@@ -23,7 +29,14 @@ public sealed class ElectionRecords(MonitoredCluster cluster, StartThrottle star
         {
             var id = RecoverCluster.InstanceId(cluster.Id, cluster.State.Generation);
             var isRecorded = cluster.State.RecentRecoveries.Any(recent => recent.Uid == request.Uid);
-            _opening = starts.StartAsync(id, DurableNames.RecoverCluster, isRecorded ? request with { Uid = "" } : request, client, cancellationToken, Again);
+            _opening = starts.StartAsync(
+                id,
+                DurableNames.RecoverCluster,
+                isRecorded ? request with { Uid = "" } : request,
+                client,
+                cancellationToken,
+                Again
+            );
             background.Observe(_opening);
         }
     }
@@ -45,7 +58,14 @@ public sealed class ElectionRecords(MonitoredCluster cluster, StartThrottle star
     {
         if (starts.May("end-elections", Again))
         {
-            background.Observe(cluster.SignalAsync(client, ClusterOperations.SetElections, new SetElections(cluster.State.Epoch, Election: null), cancellationToken));
+            background.Observe(
+                cluster.SignalAsync(
+                    client,
+                    ClusterOperations.SetElections,
+                    new SetElections(cluster.State.Epoch, Election: null),
+                    cancellationToken
+                )
+            );
         }
     }
 
@@ -59,7 +79,12 @@ public sealed class ElectionRecords(MonitoredCluster cluster, StartThrottle star
         }
     }
 
-    private async Task FollowAsync(Keep kept, Survey seen, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task FollowAsync(
+        Keep kept,
+        Survey seen,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         var (state, record) = (cluster.State, kept.Record);
         if (state.Term is not { Election: { } known } term || record.Term < known.Number)
@@ -71,12 +96,22 @@ public sealed class ElectionRecords(MonitoredCluster cluster, StartThrottle star
         if (record.Term > known.Number)
         {
             var elected = new ElectedTerm(primary, record.Term, record.MayLoseCommits);
-            await CallClusterEntity.CallAsync<bool>(store, client, cluster.Id, ClusterOperations.FollowElection, elected, cancellationToken);
+            await CallClusterEntity.CallAsync<bool>(
+                store,
+                client,
+                cluster.Id,
+                ClusterOperations.FollowElection,
+                elected,
+                cancellationToken
+            );
             state = await cluster.ReadStateAsync(isToAct: true, cancellationToken);
             cluster.Instances.Values.ToList().ForEach(instance => instance.ProbeSoon());
         }
 
-        if (kept.IsOpen && (state.ActiveRecovery is not null || record.Term > known.Number || !cluster.Topology.IsPrimary(primary)))
+        if (
+            kept.IsOpen
+            && (state.ActiveRecovery is not null || record.Term > known.Number || !cluster.Topology.IsPrimary(primary))
+        )
         {
             await announcer.ObservedAsync(cluster.Id, primary, state.Epoch);
         }
@@ -84,18 +119,32 @@ public sealed class ElectionRecords(MonitoredCluster cluster, StartThrottle star
         PayOwed(state, primary, client, cancellationToken);
         foreach (var report in seen.Reports.Where(report => report.Promised == record.Term))
         {
-            await NoteMemberAsync(state, report, AgentVoters.KeyOf(report.Name, primary.Engine), client, cancellationToken);
+            await NoteMemberAsync(
+                state,
+                report,
+                AgentVoters.KeyOf(report.Name, primary.Engine),
+                client,
+                cancellationToken
+            );
         }
     }
 
-    private void PayOwed(ClusterState state, InstanceKey primary, DurableTaskClient client, CancellationToken cancellationToken)
+    private void PayOwed(
+        ClusterState state,
+        InstanceKey primary,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         if (_owed is not { } owed || state.ActiveRecovery is not null)
         {
             return;
         }
 
-        if (state.LastRecovery is { } last && (last.Uid == owed.Uid || (last.Successor == primary && last.Failed == owed.Primary)))
+        if (
+            state.LastRecovery is { } last
+            && (last.Uid == owed.Uid || (last.Successor == primary && last.Failed == owed.Primary))
+        )
         {
             _owed = null;
         }
@@ -105,21 +154,44 @@ public sealed class ElectionRecords(MonitoredCluster cluster, StartThrottle star
         }
     }
 
-    private async Task NoteMemberAsync(ClusterState state, Report report, InstanceKey key, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task NoteMemberAsync(
+        ClusterState state,
+        Report report,
+        InstanceKey key,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         var demotion = state.Demoted.FirstOrDefault(demoted => demoted.Key == key);
-        if (report.NeedsRebuild && demotion is not { AwaitsDecision: true } && !state.IsRebuilding(key) && starts.May($"misfit:{key}", Again))
+        if (
+            report.NeedsRebuild
+            && demotion is not { AwaitsDecision: true }
+            && !state.IsRebuilding(key)
+            && starts.May($"misfit:{key}", Again)
+        )
         {
             await cluster.SignalAsync(client, ClusterOperations.NoteMisfit, key, cancellationToken);
         }
         else if (report.Activity == Activity.Following && demotion is not null && starts.May($"rejoined:{key}", Again))
         {
-            await cluster.SignalAsync(client, ClusterOperations.ReportRejoin, new RejoinReport(key, "", ""), cancellationToken);
+            await cluster.SignalAsync(
+                client,
+                ClusterOperations.ReportRejoin,
+                new RejoinReport(key, "", ""),
+                cancellationToken
+            );
         }
 
         // A probe from before the agent's change would show the member as stopped until the next poll.
-        var isShownFollowing = cluster.Instances.GetValueOrDefault(key)?.Member is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true };
-        if (report.Activity == Activity.Following && !isShownFollowing && report.StalledFor < Again * 2 && starts.May($"linked:{key}", Again * 2))
+        var isShownFollowing =
+            cluster.Instances.GetValueOrDefault(key)?.Member is
+            { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true };
+        if (
+            report.Activity == Activity.Following
+            && !isShownFollowing
+            && report.StalledFor < Again * 2
+            && starts.May($"linked:{key}", Again * 2)
+        )
         {
             cluster.Instances.GetValueOrDefault(key)?.ProbeSoon();
         }

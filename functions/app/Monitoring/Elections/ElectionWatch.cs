@@ -41,10 +41,17 @@ public sealed class ElectionWatch(
 
     /// <summary>What keeps the agents from electing or opening a primary; null for nothing.</summary>
     public string? Wait =>
-        cluster.State.HoldsElections() && _wait is var (reason, since) && time.GetElapsedTime(since) >= QuietWait ? reason : null;
+        cluster.State.HoldsElections() && _wait is var (reason, since) && time.GetElapsedTime(since) >= QuietWait
+            ? reason
+            : null;
 
     /// <summary>Takes the result of an evaluation.</summary>
-    public void Judge(ClusterTopology topology, IReadOnlyList<Finding> findings, DurableTaskClient client, CancellationToken cancellationToken)
+    public void Judge(
+        ClusterTopology topology,
+        IReadOnlyList<Finding> findings,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         if (gate.Judge(_seen.Records is [.., var newest] ? newest : null, topology, findings) is { } block)
         {
@@ -70,7 +77,12 @@ public sealed class ElectionWatch(
     {
         try
         {
-            while (_isDue && cluster.State.HoldsElections() && !ObserveOnly.Applies(options, cluster.Topology) && !driver.IsDriven(cluster.Id))
+            while (
+                _isDue
+                && cluster.State.HoldsElections()
+                && !ObserveOnly.Applies(options, cluster.Topology)
+                && !driver.IsDriven(cluster.Id)
+            )
             {
                 _isDue = false;
                 if (await PassAsync(client, cancellationToken))
@@ -100,7 +112,10 @@ public sealed class ElectionWatch(
             decision = DecisionTable.Decide(_seen, intent);
         }
 
-        _election = decision is Elect || (decision is Wait && _election?.Request.EndsTerm == _seen.HighestTerm) ? _election : null;
+        _election =
+            decision is Elect || (decision is Wait && _election?.Request.EndsTerm == _seen.HighestTerm)
+                ? _election
+                : null;
         var isYoung = _seen.Reports.Any(report => report.PromiseAge < QuietWait);
         switch (decision)
         {
@@ -129,20 +144,35 @@ public sealed class ElectionWatch(
         var intent = ElectionWishes.Of(state, topology);
 
         // Only a manager that knows the desired state and the present primary may change the rules.
-        var mayChange = store.DetachedSince is null && terms.IsLearned && _kept?.Primary == $"{state.Term!.Key}" && state.ActiveRecovery is null;
+        var mayChange =
+            store.DetachedSince is null
+            && terms.IsLearned
+            && _kept?.Primary == $"{state.Term!.Key}"
+            && state.ActiveRecovery is null;
         var policy = Policies.ForRecovery(options, topology);
         var failure = gate.Failure;
-        var preferred = failure is null ? null : RecoveryPlanner.PlanDeadPrimary(topology, failure.Primary, policy with { IsForced = true }).Candidate;
+        var preferred = failure is null
+            ? null
+            : RecoveryPlanner.PlanDeadPrimary(topology, failure.Primary, policy with { IsForced = true }).Candidate;
         return intent with
         {
             Rules = mayChange ? ElectionWishes.Succeeding(_kept!, intent.Rules) : intent.Rules,
             MayElect = false,
             FailedTerm = failure?.EndsTerm,
-            Candidates = _seen.Reports.Count > 0 && _kept is null ? ElectionWishes.CandidatesOf(topology, policy, preferred, _seen) : null,
+            Candidates =
+                _seen.Reports.Count > 0 && _kept is null
+                    ? ElectionWishes.CandidatesOf(topology, policy, preferred, _seen)
+                    : null,
         };
     }
 
-    private async Task<bool> ElectAsync(Elect election, Intent intent, ClusterTopology topology, DurableTaskClient client, CancellationToken cancellationToken)
+    private async Task<bool> ElectAsync(
+        Elect election,
+        Intent intent,
+        ClusterTopology topology,
+        DurableTaskClient client,
+        CancellationToken cancellationToken
+    )
     {
         var request = gate.RequestFor(_seen, election, topology);
         var refusal = gate.WhyNot(request, topology);
@@ -152,7 +182,10 @@ public sealed class ElectionWatch(
             return false;
         }
 
-        var (earlier, since) = _election is { } due && due.Request.EndsTerm == request.EndsTerm ? due : (request with { Uid = random.NewId() }, time.GetTimestamp());
+        var (earlier, since) =
+            _election is { } due && due.Request.EndsTerm == request.EndsTerm
+                ? due
+                : (request with { Uid = random.NewId() }, time.GetTimestamp());
         request = request with { Uid = earlier.Uid };
         _election = (request, since);
         precedence.NoteRecovery();
@@ -174,12 +207,20 @@ public sealed class ElectionWatch(
     private string? ExplainClosed(Keep kept)
     {
         var record = kept.Record;
-        var absent = record.Rules.AcknowledgersOf(record.Primary).Where(name => _seen.Of(name)?.Activity != Activity.Following).ToList();
-        var problems = _seen.Reports.Where(report => report.Problem is not null).Select(report => $" The agent of {report.Name} reports: {VisibleText.Of(report.Problem!)}");
-        return kept.IsOpen || _seen.Settled >= record.Term && record.Rules.CanCommit(record.Primary, name => !absent.Contains(name))
+        var absent = record
+            .Rules.AcknowledgersOf(record.Primary)
+            .Where(name => _seen.Of(name)?.Activity != Activity.Following)
+            .ToList();
+        var problems = _seen
+            .Reports.Where(report => report.Problem is not null)
+            .Select(report => $" The agent of {report.Name} reports: {VisibleText.Of(report.Problem!)}");
+        return
+            kept.IsOpen
+            || _seen.Settled >= record.Term && record.Rules.CanCommit(record.Primary, name => !absent.Contains(name))
             ? null
             : $"{record.Primary} accepts writes when a replica has its log. Ham4Db is waiting for {string.Join(", ", absent.DefaultIfEmpty("that"))}.{string.Concat(problems)}";
     }
 
-    private void NoteWait(string? reason) => _wait = reason is null ? null : (reason, _wait?.Since ?? time.GetTimestamp());
+    private void NoteWait(string? reason) =>
+        _wait = reason is null ? null : (reason, _wait?.Since ?? time.GetTimestamp());
 }

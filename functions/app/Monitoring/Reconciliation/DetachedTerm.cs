@@ -69,7 +69,11 @@ public sealed class DetachedTerm(
 
         // A manager that is still cut off from the store may have settled a change that the store has in doubt.
         var isInDoubt = store.Shared is not null && state.ActiveRecovery is null && state.FindUnsettled() is not null;
-        if ((store.DetachedSince is null && !isInDoubt) || state.Term is not { IsProtected: true, Election: null } || IsRecovering)
+        if (
+            (store.DetachedSince is null && !isInDoubt)
+            || state.Term is not { IsProtected: true, Election: null }
+            || IsRecovering
+        )
         {
             return false;
         }

@@ -50,7 +50,11 @@ public sealed class Reconciler(
         CancellationToken cancellationToken
     )
     {
-        await (cluster.State.HoldsElections() ? Task.CompletedTask : rejoins.AcceptPromotedAsync(topology, client, cancellationToken));
+        await (
+            cluster.State.HoldsElections()
+                ? Task.CompletedTask
+                : rejoins.AcceptPromotedAsync(topology, client, cancellationToken)
+        );
         if (cluster.State.ActiveRecovery is not null)
         {
             return;

@@ -71,7 +71,8 @@ public sealed class RouteDecisions(FleetStore store, HookEvents hooks, Ham4DbOpt
             // The state is read after the route, so a promotion from here on makes the write fail.
             var state = await store.States.GetAsync(clusterId, cancellationToken);
             var isCurrent = state.HoldsElections() ? state.Term!.Key == primary : state.ActiveRecovery is null;
- return state.Epoch == epoch && isCurrent ? await WithEventAsync(Move(route, clusterId, primary, epoch), route?.Primary, cancellationToken)
+            return state.Epoch == epoch && isCurrent
+                ? await WithEventAsync(Move(route, clusterId, primary, epoch), route?.Primary, cancellationToken)
                 : route;
         }
     }

@@ -27,7 +27,10 @@ internal static class TrafficRoles
             return null;
         }
 
-        var isCurrent = state.Term is not { } latest || latest.Key == primary.Key || (latest.Election is null && latest.Precedes(primary));
+        var isCurrent =
+            state.Term is not { } latest
+            || latest.Key == primary.Key
+            || (latest.Election is null && latest.Precedes(primary));
         return isCurrent ? primary.Key : null;
     }
 

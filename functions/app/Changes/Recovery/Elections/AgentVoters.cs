@@ -63,15 +63,23 @@ public sealed class AgentVoters(AgentDirectory agents, AgentClient client, TimeP
         }
 
         var json = JsonSerializer.SerializeToUtf8Bytes(request, ElectionJson.Default.VoteRequest);
-        var ballot = new Ballot { Member = member.Name, Request = ByteString.CopyFrom(json), Link = link };
+        var ballot = new Ballot
+        {
+            Member = member.Name,
+            Request = ByteString.CopyFrom(json),
+            Link = link,
+        };
         try
         {
             var answer = await client.VoteAsync(agent, ballot, Timeout, CancellationToken.None);
             _failures.TryRemove(member.Name, out _);
-            var report = answer.Report.IsEmpty ? null : JsonSerializer.Deserialize(answer.Report.Span, ElectionJson.Default.Report);
+            var report = answer.Report.IsEmpty
+                ? null
+                : JsonSerializer.Deserialize(answer.Report.Span, ElectionJson.Default.Report);
             return report?.Name == member.Name ? report : null;
         }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException or JsonException)
+        catch (Exception exception)
+            when (exception is InstanceUnreachableException or InstanceOperationException or JsonException)
         {
             _failures[member.Name] = AgentFailures.Clean(exception.Message);
             return null;

@@ -41,7 +41,8 @@ public sealed class ElectPrimary(
         {
             return await ElectAsync(input, context.CancellationToken);
         }
-        catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException or RecoveryStoppedException)
+        catch (Exception exception)
+            when (exception is InstanceOperationException or InstanceUnreachableException or RecoveryStoppedException)
         {
             return OutcomeOf(input).With(exception.Message);
         }
@@ -52,7 +53,12 @@ public sealed class ElectPrimary(
     }
 
     private static RecoveryOutcome OutcomeOf(RecoveryStepInput input) =>
-        new() { Uid = input.Ticket.Uid, WasAttempted = true, Plan = input.Plan };
+        new()
+        {
+            Uid = input.Ticket.Uid,
+            WasAttempted = true,
+            Plan = input.Plan,
+        };
 
     private async Task<RecoveryOutcome> ElectAsync(RecoveryStepInput input, CancellationToken cancellationToken)
     {
@@ -75,10 +81,17 @@ public sealed class ElectPrimary(
         var ended = request.EndsTerm ?? (newest.Primary == $"{request.Primary}" ? newest.Term : newest.Term - 1);
         var isDue = newest.Term == ended;
         var policy = await FindPolicyAsync(topology, request, cancellationToken);
-        var plan = input.Plan ?? RecoveryPlanner.PlanDeadPrimary(topology, request.Primary, policy, request.Designated) with { Kind = request.Kind };
+        var plan = input.Plan
+            ?? RecoveryPlanner.PlanDeadPrimary(topology, request.Primary, policy, request.Designated) with
+            {
+                Kind = request.Kind,
+            };
         intent = intent with
         {
-            Rules = request.Site is { } site && isDue ? ElectionWishes.Succeeding(newest, ElectionWishes.RulesOf(state, topology, site)) : intent.Rules,
+            Rules =
+                request.Site is { } site && isDue
+                    ? ElectionWishes.Succeeding(newest, ElectionWishes.RulesOf(state, topology, site))
+                    : intent.Rules,
             AcceptsLoss = request is { IsForced: true, Kind: RecoveryKind.DeadPrimary },
             IsForced = request is { IsForced: true, Kind: RecoveryKind.DeadPrimary },
         };
@@ -89,7 +102,12 @@ public sealed class ElectPrimary(
             intent = intent with { SwitchTo = $"{plan.Candidate}" };
             await (isDue ? switchovers.PauseAsync(input, topology, newest, cancellationToken) : Task.CompletedTask);
         }
-        else if (isDue && !request.HasTermEnded && !request.ReplacesLiving && await RespondsAsync(request, cancellationToken))
+        else if (
+            isDue
+            && !request.HasTermEnded
+            && !request.ReplacesLiving
+            && await RespondsAsync(request, cancellationToken)
+        )
         {
             return OutcomeOf(input).With($"{request.Primary} responds again; nothing was changed.");
         }
@@ -98,28 +116,52 @@ public sealed class ElectPrimary(
             intent = intent with { FailedTerm = request.HasTermEnded ? null : ended };
         }
 
-        var chosen = request.Designated is { } designated && request.Kind != RecoveryKind.PlannedTakeover ? $"{designated}" : null;
-        var (decision, last) = await driver.DriveAsync(request.ClusterId, () => RepeatAsync(topology, Intend, seen, ended, cancellationToken));
+        var chosen =
+            request.Designated is { } designated && request.Kind != RecoveryKind.PlannedTakeover
+                ? $"{designated}"
+                : null;
+        var (decision, last) = await driver.DriveAsync(request.ClusterId, () =>
+            RepeatAsync(topology, Intend, seen, ended, cancellationToken)
+        );
         if (decision is not Keep kept || kept.Record.Term <= ended)
         {
             return OutcomeOf(input).With(Explain(decision, last, intent, input));
         }
 
-        var elected = new ElectedTerm(AgentVoters.KeyOf(kept.Record.Primary, request.Primary.Engine), kept.Record.Term, kept.Record.MayLoseCommits);
-        return await CompleteAsync(input, ElectionWishes.PlanOf(plan, kept.Record, request.Primary.Engine), elected, ended, startedAt, cancellationToken);
+        var elected = new ElectedTerm(
+            AgentVoters.KeyOf(kept.Record.Primary, request.Primary.Engine),
+            kept.Record.Term,
+            kept.Record.MayLoseCommits
+        );
+        return await CompleteAsync(
+            input,
+            ElectionWishes.PlanOf(plan, kept.Record, request.Primary.Engine),
+            elected,
+            ended,
+            startedAt,
+            cancellationToken
+        );
 
         Intent Intend(Survey reports)
         {
             var order = ElectionWishes.CandidatesOf(topology, policy, plan.Candidate, reports);
             return intent with
             {
-                Candidates = chosen is not null ? [chosen] : [.. order.OrderBy(name => name != intent.SwitchTo || reports.Records[^1].Term != ended)],
+                Candidates = chosen is not null
+                    ? [chosen]
+                    : [.. order.OrderBy(name => name != intent.SwitchTo || reports.Records[^1].Term != ended)],
                 SwitchTo = reports.Records[^1].Term == ended ? intent.SwitchTo : null,
             };
         }
     }
 
-    private async Task<(Decision, Survey)> RepeatAsync(ClusterTopology topology, Func<Survey, Intent> intend, Survey seen, long ended, CancellationToken cancellationToken)
+    private async Task<(Decision, Survey)> RepeatAsync(
+        ClusterTopology topology,
+        Func<Survey, Intent> intend,
+        Survey seen,
+        long ended,
+        CancellationToken cancellationToken
+    )
     {
         var advancedAt = time.GetTimestamp();
         while (true)
@@ -131,9 +173,15 @@ public sealed class ElectPrimary(
             advancedAt = decision is Finish || isPaused ? time.GetTimestamp() : advancedAt;
             var isOver = decision switch
             {
-                Keep kept when kept.Record.Term > ended => kept.IsOpen,
+                Keep kept when kept.Record.Term > ended => kept.IsOpen
+                    || !kept.Record.Rules.CanCommit(kept.Record.Primary, name =>
+                        seen.Of(name) is { NeedsRebuild: false, Log: not null }
+                    ),
                 Keep => !isPaused,
-                Wait wait => seen.HighestTerm == ended && !isPaused && wait.Obstacle != Obstacle.RecentPromise && intent.SwitchTo is null,
+                Wait wait => seen.HighestTerm == ended
+                    && !isPaused
+                    && wait.Obstacle != Obstacle.RecentPromise
+                    && intent.SwitchTo is null,
                 _ => decision is Ended,
             };
             if (isOver || time.GetElapsedTime(advancedAt) > Patience)
@@ -148,13 +196,21 @@ public sealed class ElectPrimary(
     private static string Explain(Decision decision, Survey seen, Intent intent, RecoveryStepInput input) =>
         decision switch
         {
-            Keep when input.Plan?.Candidate is { } candidate => $"{candidate} did not catch up within the budget. {input.Request.Primary} accepts writes again.",
+            Keep when input.Plan?.Candidate is { } candidate =>
+                $"{candidate} did not catch up within the budget. {input.Request.Primary} accepts writes again.",
             Keep => $"{input.Request.Primary} still leads; nothing was changed.",
             Wait wait => ElectionWishes.Explain(wait, seen, intent.Rules),
             _ => "The agents no longer elect the primary.",
         };
 
-    private async Task<RecoveryOutcome> CompleteAsync(RecoveryStepInput input, RecoveryPlan plan, ElectedTerm elected, long ended, DateTimeOffset startedAt, CancellationToken cancellationToken)
+    private async Task<RecoveryOutcome> CompleteAsync(
+        RecoveryStepInput input,
+        RecoveryPlan plan,
+        ElectedTerm elected,
+        long ended,
+        DateTimeOffset startedAt,
+        CancellationToken cancellationToken
+    )
     {
         var (request, successor) = (input.Request, elected.Primary);
         var outcome = OutcomeOf(input) with { Elected = elected };
@@ -164,7 +220,11 @@ public sealed class ElectPrimary(
         }
 
         // Without the shared store, every manager opens a recovery, and only one may run its hooks.
-        if (store.DetachedSince is not null && request.TakesOverFrom.Length == 0 && !driver.HasElectedAfter(request.ClusterId, ended))
+        if (
+            store.DetachedSince is not null
+            && request.TakesOverFrom.Length == 0
+            && !driver.HasElectedAfter(request.ClusterId, ended)
+        )
         {
             return outcome.With($"Nothing was changed{RecoveryRecord.Rival}{request.ClusterName}.");
         }
@@ -172,38 +232,75 @@ public sealed class ElectPrimary(
         // A ping starts the watch that tells a restart of the new primary from a kill.
         var watching = engines.For(successor).PingAsync(successor, FailoverTimeouts.Probe, cancellationToken);
         await announcer.PromotedAsync(input.Ticket, plan, cancellationToken);
-        await timeline.RecordAsync(input.Ticket, RecoveryTimeline.Promote, successor, $"The agents have elected {successor} for term {elected.Number}.", error: "", startedAt);
+        await timeline.RecordAsync(
+            input.Ticket,
+            RecoveryTimeline.Promote,
+            successor,
+            $"The agents have elected {successor} for term {elected.Number}.",
+            error: "",
+            startedAt
+        );
         await watching;
         await TryResumeEventsAsync(input.Ticket, successor, cancellationToken);
         return outcome with { Successor = successor, Plan = plan };
     }
 
     // The reconciler enables whatever this misses.
-    private async Task TryResumeEventsAsync(EpochTicket ticket, InstanceKey primary, CancellationToken cancellationToken)
+    private async Task TryResumeEventsAsync(
+        EpochTicket ticket,
+        InstanceKey primary,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            if (primary.Engine == DatabaseEngine.MySql && (await engines.For(primary).PingAsync(primary, FailoverTimeouts.Probe, cancellationToken)).IsWritable == true)
+            if (
+                primary.Engine == DatabaseEngine.MySql
+                && (await engines.For(primary).PingAsync(primary, FailoverTimeouts.Probe, cancellationToken)).IsWritable
+                    == true
+            )
             {
                 await using var session = await sessions.OpenAsync(ticket, primary, cancellationToken);
                 await fence.ResumeEventsAsync(ticket, session, cancellationToken);
             }
         }
-        catch (Exception exception) when (exception is InstanceOperationException or InstanceUnreachableException or RecoveryStoppedException)
+        catch (Exception exception)
+            when (exception is InstanceOperationException or InstanceUnreachableException or RecoveryStoppedException)
         {
-            await timeline.RecordAsync(ticket, "resume-events", primary, $"Enable the scheduled events on {primary}.", exception.Message);
+            await timeline.RecordAsync(
+                ticket,
+                "resume-events",
+                primary,
+                $"Enable the scheduled events on {primary}.",
+                exception.Message
+            );
         }
     }
 
-    private async Task<RecoveryPolicy> FindPolicyAsync(ClusterTopology topology, RecoveryRequest request, CancellationToken cancellationToken)
+    private async Task<RecoveryPolicy> FindPolicyAsync(
+        ClusterTopology topology,
+        RecoveryRequest request,
+        CancellationToken cancellationToken
+    )
     {
         var isChoosing = request is { Kind: RecoveryKind.DeadPrimary, HasTermEnded: false };
-        var unreached = isChoosing ? await routers.FindUnreachedAsync(topology, FailoverTimeouts.RouterReach, cancellationToken) : [];
+        var unreached = isChoosing
+            ? await routers.FindUnreachedAsync(topology, FailoverTimeouts.RouterReach, cancellationToken)
+            : [];
         var unlisted = await RouterFindings.FindUnroutableAsync(store, options, topology, cancellationToken);
-        return Policies.ForRecovery(options, topology) with { Site = request.Site, IsForced = true, Unroutable = [.. unlisted, .. unreached] };
+        return Policies.ForRecovery(options, topology) with
+        {
+            Site = request.Site,
+            IsForced = true,
+            Unroutable = [.. unlisted, .. unreached],
+        };
     }
 
     // Approvals and hooks take time, and the primary may have returned meanwhile.
     private async Task<bool> RespondsAsync(RecoveryRequest request, CancellationToken cancellationToken) =>
-        (await engines.For(request.Primary).PingAsync(request.Primary, FailoverTimeouts.DeadPrimary, cancellationToken)).IsAlive;
+        (
+            await engines
+                .For(request.Primary)
+                .PingAsync(request.Primary, FailoverTimeouts.DeadPrimary, cancellationToken)
+        ).IsAlive;
 }

@@ -6,14 +6,26 @@ using Ham4Db.Functions.Publishing;
 namespace Ham4Db.Functions.Changes;
 
 /// <summary>The part of a switchover that precedes its election. The primary's own timer ends the pause if none follows.</summary>
-public sealed class ElectedSwitchover(ElectionDriver driver, SwitchoverCatchUp catchUp, EpochSessionFactory sessions, RouterHolds routers, RecoveryTimeline timeline, TimeProvider time)
+public sealed class ElectedSwitchover(
+    ElectionDriver driver,
+    SwitchoverCatchUp catchUp,
+    EpochSessionFactory sessions,
+    RouterHolds routers,
+    RecoveryTimeline timeline,
+    TimeProvider time
+)
 {
     // The rest of the budget is for the election, and for a primary to open again.
     private const double ShareOfBudget = 0.6;
 
     /// <summary>Lets the candidate catch up, holds the routers, and pauses the primary.</summary>
     /// <exception cref="InstanceOperationException">The switchover must not continue.</exception>
-    public async Task PauseAsync(RecoveryStepInput input, ClusterTopology topology, TermRecord record, CancellationToken cancellationToken)
+    public async Task PauseAsync(
+        RecoveryStepInput input,
+        ClusterTopology topology,
+        TermRecord record,
+        CancellationToken cancellationToken
+    )
     {
         var plan = input.Plan!;
         var budget = Switchover.BudgetOf(plan);
@@ -24,11 +36,16 @@ public sealed class ElectedSwitchover(ElectionDriver driver, SwitchoverCatchUp c
         }
 
         var agent = driver.VoterOf(topology, record.Rules.Find(record.Primary)!);
-        var report = await agent.LookAsync() ?? throw new InstanceOperationException($"The agent of {plan.OldPrimary} does not respond. Writes were not stopped.");
+        var report = await agent.LookAsync()
+            ?? throw new InstanceOperationException(
+                $"The agent of {plan.OldPrimary} does not respond. Writes were not stopped."
+            );
         var startedAt = time.GetUtcNow();
         var left = (budget - await routers.HoldAsync(input.Ticket, budget, cancellationToken)) * ShareOfBudget;
         var isPaused = await agent.PauseAsync(record.Term, left, report.Ticket) is not null;
-        var error = isPaused ? "" : $"The agent of {plan.OldPrimary} has not confirmed the write stop, and ends it by itself.";
+        var error = isPaused
+            ? ""
+            : $"The agent of {plan.OldPrimary} has not confirmed the write stop, and ends it by itself.";
 
         // Clients are waiting, so the election does not wait for the store.
         _ = RecordAsync();
@@ -39,7 +56,16 @@ public sealed class ElectedSwitchover(ElectionDriver driver, SwitchoverCatchUp c
 
         async Task RecordAsync() =>
             await timeline
-                .RecordAsync(input.Ticket, RecoveryTimeline.Demote, plan.OldPrimary, $"Stop the writes on {plan.OldPrimary}.", error, startedAt)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+                .RecordAsync(
+                    input.Ticket,
+                    RecoveryTimeline.Demote,
+                    plan.OldPrimary,
+                    $"Stop the writes on {plan.OldPrimary}.",
+                    error,
+                    startedAt
+                )
+                .ConfigureAwait(
+                    ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+                );
     }
 }

@@ -62,7 +62,8 @@ public sealed class ElectionDriver(AgentVoters voters, ReplicationCredentialSour
     }
 
     /// <summary>The agent of one member.</summary>
-    public IVoter VoterOf(ClusterTopology topology, Election.Member member) => voters.Of(member, EngineOf(topology), link: null);
+    public IVoter VoterOf(ClusterTopology topology, Election.Member member) =>
+        voters.Of(member, EngineOf(topology), link: null);
 
     /// <summary>The engine of a cluster.</summary>
     public static DatabaseEngine EngineOf(ClusterTopology topology) => topology.Members.Keys.FirstOrDefault().Engine;

@@ -1,4 +1,5 @@
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Rebuilding;
 using Ham4Db.Election;
 using Ham4Db.Election.Managers;
 
@@ -15,7 +16,12 @@ internal static class ElectionWishes
     {
         var placement = state.Desired.Placement ?? new();
         var keys = TermCopy.MembersOf(state).Where(key => topology.CanonicalKey(key) == key);
-        return new(Revision: 0, [.. keys.Select(MemberOf)], Math.Max(1, state.Desired.Durability.Acknowledgers), placement.AcrossZones);
+        return new(
+            Revision: 0,
+            [.. keys.Select(MemberOf)],
+            Math.Max(1, state.Desired.Durability.Acknowledgers),
+            placement.AcrossZones
+        );
 
         Member MemberOf(InstanceKey key)
         {
@@ -32,7 +38,15 @@ internal static class ElectionWishes
 
     /// <summary>The intent that changes nothing, and asks every known member.</summary>
     public static Intent Of(ClusterState state, ClusterTopology topology) =>
-        new(RulesOf(state, topology, state.FindSite(state.Term!.Key))) { First = state.Term.Election?.ReadFirst() };
+        new(RulesOf(state, topology, state.FindSite(state.Term!.Key)))
+        {
+            First = state.Term.Election?.ReadFirst(),
+            CopiesPrimary =
+                state.Term.Key.Engine == DatabaseEngine.MySql
+                && state.Rebuilds.Any(rebuild =>
+                    rebuild.Phase == RebuildPhase.Copy && rebuild.Request.Donor == state.Term.Key
+                ),
+        };
 
     /// <summary>The desired rules as the successors of a record's, unless they are the same.</summary>
     public static ClusterRules Succeeding(TermRecord record, ClusterRules desired) =>
@@ -43,17 +57,28 @@ internal static class ElectionWishes
     /// <param name="policy">The promotion rules.</param>
     /// <param name="preferred">The candidate of the plan; null for none.</param>
     /// <param name="seen">The latest reports.</param>
-    public static List<string> CandidatesOf(ClusterTopology topology, RecoveryPolicy policy, InstanceKey? preferred, Survey seen)
+    public static List<string> CandidatesOf(
+        ClusterTopology topology,
+        RecoveryPolicy policy,
+        InstanceKey? preferred,
+        Survey seen
+    )
     {
         var last = seen.Records is [.., var newest] ? newest.Primary : null;
         var old = topology.Primary;
-        var barred = topology.Members.Values.Where(member => member.Key != old?.Key && IsBarred(member, old, policy)).Select(member => $"{member.Key}").ToList();
+        var barred = topology
+            .Members.Values.Where(member => member.Key != old?.Key && IsBarred(member, old, policy))
+            .Select(member => $"{member.Key}")
+            .ToList();
 
         // A primary that is back with its whole log needs no change of the routers.
         return
         [
-            .. seen.Reports.Where(report => !barred.Contains(report.Name))
-                .OrderByDescending(report => report.Name == last && report.Log is not null && report.Log == seen.Best?.Log)
+            .. seen
+                .Reports.Where(report => !barred.Contains(report.Name))
+                .OrderByDescending(report =>
+                    report.Name == last && report.Log is not null && report.Log == seen.Best?.Log
+                )
                 .ThenByDescending(report => report.Name == $"{preferred}")
                 .ThenByDescending(report => report.Log)
                 .Select(report => report.Name),
@@ -64,15 +89,33 @@ internal static class ElectionWishes
     public static RecoveryPlan PlanOf(RecoveryPlan planned, TermRecord record, DatabaseEngine engine)
     {
         var (old, successor) = (planned.OldPrimary, AgentVoters.KeyOf(record.Primary, engine));
-        var others = record.Rules.Members.Select(member => AgentVoters.KeyOf(member.Name, engine)).Where(key => key != successor).ToList();
+        var others = record
+            .Rules.Members.Select(member => AgentVoters.KeyOf(member.Name, engine))
+            .Where(key => key != successor)
+            .ToList();
         var donor = record.Donor is { } holder ? AgentVoters.KeyOf(holder.Name, engine) : (InstanceKey?)null;
-        var stop = planned.Kind == RecoveryKind.PlannedTakeover ? PlanStepKind.DemoteOldPrimary : PlanStepKind.FenceOldPrimary;
+        var stop =
+            planned.Kind == RecoveryKind.PlannedTakeover ? PlanStepKind.DemoteOldPrimary : PlanStepKind.FenceOldPrimary;
         PlanStep?[] steps =
         [
-            new(1, stop, old, Source: null, $"End the term of {old}: a majority of the agents promises term {record.Term}."),
-            donor is null ? null : new(2, PlanStepKind.CatchUp, successor, donor, $"Let {successor} fetch what it lacks from {donor}."),
+            new(
+                1,
+                stop,
+                old,
+                Source: null,
+                $"End the term of {old}: a majority of the agents promises term {record.Term}."
+            ),
+            donor is null
+                ? null
+                : new(2, PlanStepKind.CatchUp, successor, donor, $"Let {successor} fetch what it lacks from {donor}."),
             new(3, PlanStepKind.Promote, successor, Source: null, $"Promote {successor}."),
-            .. others.Select(key => new PlanStep(4, key == old ? PlanStepKind.RejoinOldPrimary : PlanStepKind.Repoint, key, successor, $"Let {key} replicate from {successor}.")),
+            .. others.Select(key => new PlanStep(
+                4,
+                key == old ? PlanStepKind.RejoinOldPrimary : PlanStepKind.Repoint,
+                key,
+                successor,
+                $"Let {key} replicate from {successor}."
+            )),
         ];
         var loss = record.MayLoseCommits
             ? $"Commits may be lost: a server that may have their only copy has not shown its log."
@@ -86,7 +129,11 @@ internal static class ElectionWishes
             Steps = [.. steps.OfType<PlanStep>()],
             LostReplicas = [],
             Commits = null,
-            Loss = new(engine == DatabaseEngine.MySql ? DurabilityClass.SemiSynchronous : DurabilityClass.Synchronous, "", loss)
+            Loss = new(
+                engine == DatabaseEngine.MySql ? DurabilityClass.SemiSynchronous : DurabilityClass.Synchronous,
+                "",
+                loss
+            )
             {
                 Verdict = record.MayLoseCommits ? LossVerdict.Possible : LossVerdict.None,
             },
@@ -102,12 +149,17 @@ internal static class ElectionWishes
         var force = $"To proceed anyway, run 'ham4db recover {record?.Primary}'.";
         return wait.Obstacle switch
         {
-            Obstacle.NoMajority => $"Too few agents respond to elect a primary. Ham4Db is waiting for {awaited}. {force}",
-            Obstacle.CommitsMayBeMissing => $"A server that may have the only copy of a commit has not shown its log. Ham4Db is waiting for {awaited}. {force}",
-            Obstacle.NoCandidate when awaited.Length == 0 => "No server may be promoted. Check the promotion rules and the placement.",
-            Obstacle.NoCandidate => $"No server that may be promoted has enough replicas to acknowledge its commits. Ham4Db is waiting for {awaited}.",
+            Obstacle.NoMajority =>
+                $"Too few agents respond to elect a primary. Ham4Db is waiting for {awaited}. {force}",
+            Obstacle.CommitsMayBeMissing =>
+                $"A server that may have the only copy of a commit has not shown its log. Ham4Db is waiting for {awaited}. {force}",
+            Obstacle.NoCandidate when awaited.Length == 0 =>
+                "No server may be promoted. Check the promotion rules and the placement.",
+            Obstacle.NoCandidate =>
+                $"No server that may be promoted has enough replicas to acknowledge its commits. Ham4Db is waiting for {awaited}.",
             _ when awaited.Length > 0 => $"No primary can be elected yet. Ham4Db is waiting for {awaited}.",
-            _ => "No primary can be elected, because the agents' records do not fit the servers' logs. Run 'ham4db pause', and then 'ham4db resume --from'.",
+            _ =>
+                "No primary can be elected, because the agents' records do not fit the servers' logs. Run 'ham4db pause', and then 'ham4db resume --from'.",
         };
     }
 

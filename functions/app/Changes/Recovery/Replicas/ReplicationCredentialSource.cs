@@ -5,7 +5,12 @@ using Ham4Db.Functions.Fleet;
 namespace Ham4Db.Functions.Changes;
 
 /// <summary>Finds the account with which a demoted primary is to replicate. It stays in memory.</summary>
-public sealed class ReplicationCredentialSource(EngineRegistry engines, FleetStore store, TopologyReader reader, Ham4DbOptions options)
+public sealed class ReplicationCredentialSource(
+    EngineRegistry engines,
+    FleetStore store,
+    TopologyReader reader,
+    Ham4DbOptions options
+)
 {
     /// <summary>How replicas of the cluster encrypt their connections, for one that has no settings of its own; null when none does.</summary>
     public static ReplicationTls? FindTls(ClusterTopology topology) =>
@@ -17,11 +22,17 @@ public sealed class ReplicationCredentialSource(EngineRegistry engines, FleetSto
             ?.Key;
 
     /// <summary>The account that the setup has created or the configuration names; null for none.</summary>
-    public ReplicationCredentials? FindConfigured(ClusterTopology topology) => options.Stored.ReplicationOf(topology) ?? Configured(topology);
+    public ReplicationCredentials? FindConfigured(ClusterTopology topology) =>
+        options.Stored.ReplicationOf(topology) ?? Configured(topology);
 
     /// <summary>The same for the cluster of a server.</summary>
-    public async Task<ReplicationCredentials?> FindConfiguredAsync(InstanceKey key, CancellationToken cancellationToken) =>
-        await store.Directory.FindAsync(key, cancellationToken) is { } entry ? FindConfigured(await reader.ReadAsync(entry.ClusterId, cancellationToken)) : null;
+    public async Task<ReplicationCredentials?> FindConfiguredAsync(
+        InstanceKey key,
+        CancellationToken cancellationToken
+    ) =>
+        await store.Directory.FindAsync(key, cancellationToken) is { } entry
+            ? FindConfigured(await reader.ReadAsync(entry.ClusterId, cancellationToken))
+            : null;
 
     /// <summary>The configured account, else what a replica of the cluster can tell; null when there is none.</summary>
     public async Task<ReplicationCredentials?> FindAsync(ClusterTopology topology, CancellationToken cancellationToken)

@@ -29,7 +29,8 @@ internal sealed record Switchover(
 
     /// <summary>On whose behalf the old primary's agent acts.</summary>
     /// <summary>A plan that an earlier release stored has no terms.</summary>
-    public static TimeSpan BudgetOf(RecoveryPlan plan) => TimeSpan.FromMilliseconds(plan.Switchover?.BudgetMilliseconds ?? Ham4DbOptions.DefaultSwitchoverBudget);
+    public static TimeSpan BudgetOf(RecoveryPlan plan) =>
+        TimeSpan.FromMilliseconds(plan.Switchover?.BudgetMilliseconds ?? Ham4DbOptions.DefaultSwitchoverBudget);
 
     public static SetBackOrder OrderOf(RecoveryStepInput input) =>
         new(

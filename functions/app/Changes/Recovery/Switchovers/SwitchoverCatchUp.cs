@@ -41,7 +41,12 @@ public sealed class SwitchoverCatchUp(
 
     /// <summary>The same where the agents elect the primary, and move the replicas themselves.</summary>
     /// <exception cref="InstanceOperationException">The write stop would not fit into its budget.</exception>
-    internal Task BeforeElectionAsync(RecoveryPlan plan, EpochSession old, IUncheckedSession candidate, CancellationToken cancellationToken) =>
+    internal Task BeforeElectionAsync(
+        RecoveryPlan plan,
+        EpochSession old,
+        IUncheckedSession candidate,
+        CancellationToken cancellationToken
+    ) =>
         WhileWritingAsync(
             old,
             async waiting =>
@@ -54,7 +59,11 @@ public sealed class SwitchoverCatchUp(
             cancellationToken
         );
 
-    private async Task WhileWritingAsync(EpochSession old, Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
+    private async Task WhileWritingAsync(
+        EpochSession old,
+        Func<CancellationToken, Task> wait,
+        CancellationToken cancellationToken
+    )
     {
         var state = await old.EnsureInChargeAsync(cancellationToken);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -179,7 +188,13 @@ public sealed class SwitchoverCatchUp(
     }
 
     // Each round takes as long as the candidate is behind, which is what the write stop will have to wait.
-    private async Task CatchUpAsync(RecoveryPlan plan, IUncheckedSession candidate, IUncheckedSession old, CancellationToken cancellationToken) {
+    private async Task CatchUpAsync(
+        RecoveryPlan plan,
+        IUncheckedSession candidate,
+        IUncheckedSession old,
+        CancellationToken cancellationToken
+    )
+    {
         var limit = TimeSpan.FromSeconds(options.ReasonableMaintenanceReplicationLagSeconds);
         var started = time.GetTimestamp();
         for (var left = limit; left > TimeSpan.Zero; left = limit - time.GetElapsedTime(started))

@@ -7,7 +7,12 @@ internal static class ElectionTransitions
     public static ClusterState Set(ClusterState state, SetElections change)
     {
         var isIdle = state is { ActiveRecovery: null, ActiveOperation: null };
-        if (state.Term is not { } term || state.Epoch != change.Epoch || !isIdle || state.HoldsElections() == change.Election is not null)
+        if (
+            state.Term is not { } term
+            || state.Epoch != change.Epoch
+            || !isIdle
+            || state.HoldsElections() == change.Election is not null
+        )
         {
             return state;
         }
@@ -41,9 +46,21 @@ internal static class ElectionTransitions
         return OperationGate.Supersede(state, uid, now) with
         {
             Epoch = epoch,
-            Term = term with { Key = elected.Primary, At = now, Epoch = epoch, Process = null, IsClosed = false, Inherited = "" },
+            Term = term with
+            {
+                Key = elected.Primary,
+                At = now,
+                Epoch = epoch,
+                Process = null,
+                IsClosed = false,
+                Inherited = "",
+            },
             Desired = state.Desired.AfterPromotion().WithDemoted(term.Key),
-            Demoted = [.. state.Demoted.Where(demoted => demoted.Key != elected.Primary && demoted.Key != term.Key), demotion],
+            Demoted =
+            [
+                .. state.Demoted.Where(demoted => demoted.Key != elected.Primary && demoted.Key != term.Key),
+                demotion,
+            ],
         };
     }
 
@@ -51,13 +68,22 @@ internal static class ElectionTransitions
     public static ClusterState NoteMisfit(ClusterState state, InstanceKey key, DateTimeOffset now)
     {
         var known = state.Demoted.FirstOrDefault(demoted => demoted.Key == key);
-        if (state.Term is not { Election: { } election } term || term.Key == key || known is { AwaitsDecision: true } || state.IsRebuilding(key))
+        if (
+            state.Term is not { Election: { } election } term
+            || term.Key == key
+            || known is { AwaitsDecision: true }
+            || state.IsRebuilding(key)
+        )
         {
             return state;
         }
 
-        var demotion = known ?? Demote(key, $"term-{election.Number}", new(term.Key, election.Number, MayLoseCommits: false), now);
-        return state with { Demoted = [.. state.Demoted.Where(demoted => demoted.Key != key), demotion with { AwaitsDecision = true }] };
+        var demotion = known
+            ?? Demote(key, $"term-{election.Number}", new(term.Key, election.Number, MayLoseCommits: false), now);
+        return state with
+        {
+            Demoted = [.. state.Demoted.Where(demoted => demoted.Key != key), demotion with { AwaitsDecision = true }],
+        };
     }
 
     private static DemotedInstance Demote(InstanceKey key, string uid, ElectedTerm elected, DateTimeOffset now) =>

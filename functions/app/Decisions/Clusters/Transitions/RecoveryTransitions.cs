@@ -175,7 +175,9 @@ internal static class RecoveryTransitions
         DateTimeOffset now
     )
     {
-        state = outcome.Elected is { } elected ? ElectionTransitions.Follow(state, elected, now) : SiteTransitions.DemoteLostSite(state, outcome);
+        state = outcome.Elected is { } elected
+            ? ElectionTransitions.Follow(state, elected, now)
+            : SiteTransitions.DemoteLostSite(state, outcome);
         var active = state.ActiveRecovery!;
         var closed = active with
         {
@@ -208,7 +210,9 @@ internal static class RecoveryTransitions
                     ? alias
                     : state.FormerAlias,
             Term = TermAfter(state, closed, now),
-            Desired = closed.Kind.ChangesPrimary() && closed.Successor is not null && !state.HoldsElections() ? state.Desired.AfterPromotion().WithDemoted(closed.Failed)
+            Desired =
+                closed.Kind.ChangesPrimary() && closed.Successor is not null && !state.HoldsElections()
+                    ? state.Desired.AfterPromotion().WithDemoted(closed.Failed)
                     : state.Desired,
             Announced = outcome.IsSuccessful
                 ? [.. state.Announced.Where(d => d.Instance != closed.Failed)]
@@ -217,7 +221,11 @@ internal static class RecoveryTransitions
                 outcome.IsSuccessful && closed.Kind.ChangesPrimary()
                     ? LostInstances.After(state, outcome, options, now)
                     : state.Downtimes,
-            Demoted = state.HoldsElections() ? state.Demoted : outcome.IsSuccessful || outcome.StaysDemoted ? [
+            Demoted =
+                state.HoldsElections() ? state.Demoted
+                : outcome.IsSuccessful || outcome.StaysDemoted
+                    ?
+                    [
                         .. state.Demoted.Select(d =>
                             d.RecoveryUid == active.Uid
                                 ? d with
@@ -231,7 +239,7 @@ internal static class RecoveryTransitions
                                 : d
                         ),
                     ]
-                    : [.. state.Demoted.Where(d => d.RecoveryUid != active.Uid || d.IsStranded)],
+                : [.. state.Demoted.Where(d => d.RecoveryUid != active.Uid || d.IsStranded)],
 
             // A success is the all-clear for its server. The end of any other finding has yet to be told.
             Detections = [.. state.Detections.Where(d => !outcome.IsSuccessful || d.Instance != closed.Failed)],

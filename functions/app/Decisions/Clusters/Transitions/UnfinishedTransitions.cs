@@ -73,7 +73,9 @@ internal static class UnfinishedTransitions
     public static ClusterState AfterAbandon(ClusterState closed, RecoveryRecord recovery, DateTimeOffset now)
     {
         if (
-            !recovery.Kind.ChangesPrimary() || closed.HoldsElections() || closed.Work is not { Request: { } request } work
+            !recovery.Kind.ChangesPrimary()
+            || closed.HoldsElections()
+            || closed.Work is not { Request: { } request } work
             || work.Uid != recovery.Uid
         )
         {

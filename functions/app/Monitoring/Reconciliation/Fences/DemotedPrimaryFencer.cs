@@ -38,7 +38,11 @@ public sealed class DemotedPrimaryFencer(
         CancellationToken cancellationToken
     )
     {
-        if (!cluster.IsDemoted(snapshot) || cluster.State.HoldsElections() || ObserveOnly.Applies(options, cluster.Topology))
+        if (
+            !cluster.IsDemoted(snapshot)
+            || cluster.State.HoldsElections()
+            || ObserveOnly.Applies(options, cluster.Topology)
+        )
         {
             return false;
         }

@@ -90,7 +90,8 @@ public sealed class OrphanedWork(
     internal static bool MayReturnRole(ClusterState state, ClusterTopology topology)
     {
         if (
-            state is not { ActiveRecovery: null, LastRecovery: { IsAbandoned: true, EndedAt: { } end } left } || state.HoldsElections()
+            state is not { ActiveRecovery: null, LastRecovery: { IsAbandoned: true, EndedAt: { } end } left }
+            || state.HoldsElections()
             || topology.Primary is not { IsDemoted: true } primary
         )
         {

@@ -49,7 +49,9 @@ public sealed class RecoveryTrigger(
         var now = time.GetUtcNow();
         var requests = AutoRecoveryPolicy
             .Automatic(record.Findings, options, record.Name, record.Alias)
-            .Where(c => (c.Kind.ReplacesSource() || !cluster.State.HoldsElections()) && !IsSettledByDemotion(c.Kind, c.Finding, cluster.State)
+            .Where(c =>
+                (c.Kind.ReplacesSource() || !cluster.State.HoldsElections())
+                && !IsSettledByDemotion(c.Kind, c.Finding, cluster.State)
                 && !IsCandidateInDoubt(c.Kind, c.Finding, cluster.State)
                 && !IsOwnDoing(c.Finding, topology, cluster.State)
             )
