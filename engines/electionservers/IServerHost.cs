@@ -6,6 +6,9 @@ public interface IServerHost
     /// <summary>Changes when the host boots, because that empties the page cache.</summary>
     string BootId { get; }
 
+    /// <summary>A name that no other process of the server has.</summary>
+    string ProcessName => $"{BootId} {ProcessId}";
+
     /// <summary>The server's main process, or null if none runs.</summary>
     int? ProcessId { get; }
 

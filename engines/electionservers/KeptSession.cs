@@ -1,6 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using System.Globalization;
+using System.Net.Sockets;
 
 namespace Ham4Db.ElectionServers;
 
@@ -23,7 +24,8 @@ internal sealed class KeptSession(Func<DbConnection> create, Func<KeptSession, T
             {
                 return await read();
             }
-            catch (DbException) when (_connection.State != ConnectionState.Open)
+            catch (Exception e)
+                when (e is DbException or IOException && _connection is not { State: ConnectionState.Open })
             {
                 // The server may have restarted.
             }
@@ -61,18 +63,16 @@ internal sealed class KeptSession(Func<DbConnection> create, Func<KeptSession, T
             throw new IOException("The connection to the server has ended.");
         }
 
-        await using var command = _connection.CreateCommand();
-        command.CommandText = sql;
-        await using var reader = await command.ExecuteReaderAsync();
-        List<Row> rows = [];
-        do
+        try
         {
-            while (await reader.ReadAsync())
-            {
-                rows.Add(new Row(reader));
-            }
-        } while (await reader.NextResultAsync());
-        return rows;
+            return await ReadAsync(_connection, sql);
+        }
+        catch (SocketException e)
+        {
+            // MySQL's driver does not wrap the failure of a write to a Unix socket.
+            await DisposeAsync();
+            throw new IOException("The connection to the server has ended.", e);
+        }
     }
 
     /// <summary>Repeats a query until its first value is 1.</summary>
@@ -95,6 +95,23 @@ internal sealed class KeptSession(Func<DbConnection> create, Func<KeptSession, T
     {
         await (_connection?.DisposeAsync() ?? ValueTask.CompletedTask);
         _connection = null;
+    }
+
+    private static async Task<List<Row>> ReadAsync(DbConnection connection, string sql)
+    {
+        await using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        await using var reader = await command.ExecuteReaderAsync();
+        List<Row> rows = [];
+        do
+        {
+            while (await reader.ReadAsync())
+            {
+                rows.Add(new Row(reader));
+            }
+        } while (await reader.NextResultAsync());
+
+        return rows;
     }
 }
 

@@ -26,6 +26,10 @@ internal sealed class ElectedMySql(
     /// <summary>The server reads option files in the order of their names, so this one overrides Ham4Db's others.</summary>
     public const string InertFile = "zzzz-ham4db-elections.cnf";
 
+    // The server logs a warning for each option that it does not know.
+    private static readonly string[] OnlyMySql = ["super-read-only", "-source-", "-replica-"];
+    private static readonly string[] OnlyMariaDb = ["gtid-strict-mode"];
+
     private readonly AgentOptions _options = options;
 
     private DatabaseOptions Database => _options.Database;
@@ -40,13 +44,13 @@ internal sealed class ElectedMySql(
             is "ON"
                 or "1";
 
-    public static string InertOptions(bool stopsEvents) =>
+    public static string InertOptions(bool isMariaDb, bool stopsEvents) =>
         string.Join(
             '\n',
             [
                 "# Written by Ham4Db. The agent gives this server its role after each start.",
                 "[mysqld]",
-                .. MySqlMember.InertStart,
+                .. MySqlMember.InertStart.Where(option => !(isMariaDb ? OnlyMySql : OnlyMariaDb).Any(option.Contains)),
                 stopsEvents ? "event-scheduler=OFF\n" : "",
             ]
         );

@@ -30,6 +30,8 @@ internal sealed class ElectedPostgreSql(
 
     private DatabaseOptions Database => _options.Database;
 
+    private bool IsJoined => _options.HostFolder.Length > 0;
+
     private string MainFile =>
         new ServerConfiguration(Database, _options.StateFolder).File
         ?? Path.Combine(Database.DataFolder, "postgresql.conf");
@@ -42,12 +44,13 @@ internal sealed class ElectedPostgreSql(
         try
         {
             File.OpenHandle(MainFile, FileMode.Open, FileAccess.Write).Dispose();
-            return await _server.SqlAsync("SHOW is_superuser", CancellationToken.None) == "on"
+            await using var connection = new NpgsqlConnection($"{LocalConnection()};Pooling=false;Timeout=3");
+            await connection.OpenAsync(CancellationToken.None);
+            return connection.PostgresParameters["is_superuser"] == "on"
                 ? null
-                : "Its account must be a superuser.";
+                : $"Its account {connection.UserName} must be a superuser.";
         }
-        catch (Exception exception)
-            when (exception is ActionFailedException or IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is NpgsqlException or IOException or UnauthorizedAccessException)
         {
             return exception.Message;
         }
@@ -135,21 +138,7 @@ internal sealed class ElectedPostgreSql(
             sources: ""
         );
         var slot = own.GetValueOrDefault("primary_slot_name", "");
-        var postmaster = Postmaster.Read(Database.DataFolder);
-        var local = new NpgsqlConnectionStringBuilder
-        {
-            Host =
-                Database.SocketFolder.Length > 0
-                    ? Database.SocketFolder
-                    : postmaster.SocketFolder ?? "/var/run/postgresql",
-            Port = postmaster.Port ?? Database.Port,
-            Username = Database.ManagerUser.Length > 0 ? Database.ManagerUser : Environment.UserName,
-            Database = "postgres",
-            Passfile = Database.PassFile.Length > 0 ? Database.PassFile : null,
-            ApplicationName = "ham4db-agent",
-            Options = ConnInfo.SessionOptions,
-        };
-        var settings = new MemberOptions(member, local.ConnectionString, link.User, link.Password)
+        var settings = new MemberOptions(member, LocalConnection(), link.User, link.Password)
         {
             // The password file of a host that has not joined may lack the managers' account.
             LinkOptions = ConnInfoParser
@@ -160,8 +149,6 @@ internal sealed class ElectedPostgreSql(
         };
         return Task.FromResult<IMemberServer>(new PostgreSqlMember(settings, _folder, Database.DataFolder, this));
     }
-
-    private bool IsJoined => _options.HostFolder.Length > 0;
 
     // This covers a start that bypasses the server's service, unless it follows the crash at once.
     protected override void WhileDown(VoterState state)
@@ -191,6 +178,25 @@ internal sealed class ElectedPostgreSql(
     }
 
     protected override Task StartServerAsync() => _server.StartAsync(progress: null, CancellationToken.None);
+
+    // On a joined host, the agent's own account is the superuser, and the managers' account is not.
+    private string LocalConnection()
+    {
+        var postmaster = Postmaster.Read(Database.DataFolder);
+        return new NpgsqlConnectionStringBuilder
+        {
+            Host =
+                Database.SocketFolder.Length > 0
+                    ? Database.SocketFolder
+                    : postmaster.SocketFolder ?? "/var/run/postgresql",
+            Port = postmaster.Port ?? Database.Port,
+            Username = Database.ManagerUser.Length > 0 && !IsJoined ? Database.ManagerUser : Environment.UserName,
+            Database = "postgres",
+            Passfile = Database.PassFile.Length > 0 ? Database.PassFile : null,
+            ApplicationName = "ham4db-agent",
+            Options = ConnInfo.SessionOptions,
+        }.ConnectionString;
+    }
 
     private Dictionary<string, string> ReadOrdinary() =>
         _server

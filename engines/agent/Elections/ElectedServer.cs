@@ -28,6 +28,9 @@ internal abstract class ElectedServer(
 
     public string BootId { get; } = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
 
+    public string ProcessName => $"{BootId} {process.Identify()}";
+
+    /// <inheritdoc/>
     public int? ProcessId => process.Read().Process is { Alive: true } running ? running.Pid : null;
 
     protected IMemberServer Adapter => _current?.Adapter ?? throw new IOException("The server has not been looked at.");

@@ -40,7 +40,8 @@ internal sealed class VoterFile(StateStore store)
 
     /// <summary>Whether the elections keep a server process from committing, so that it needs no <see cref="WriteLease"/>.</summary>
     public bool IsClosed(Func<string> process) =>
-        Stored is { State: { IsEnrolled: true } state } && (state.Duty != Duty.Lead || state.Process != process());
+        Stored is { State: { IsEnrolled: true } state }
+        && (state.Duty != Duty.Lead || state.Process?.Split(' ')[^1] != process());
 
     public void Change(Func<StoredVoter?, StoredVoter> change)
     {

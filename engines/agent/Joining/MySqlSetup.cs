@@ -29,7 +29,10 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
             case SetupStep.SetupStartInert:
                 await ReplaceAsync(
                     Path.Combine(host.OptionFolder, ElectedMySql.InertFile),
-                    ElectedMySql.InertOptions(request.Confirmed)
+                    ElectedMySql.InertOptions(
+                        isMariaDb: host.Unit.StartsWith("mariadb", StringComparison.Ordinal),
+                        request.Confirmed
+                    )
                 );
                 return new();
             case SetupStep.SetupStartOrdinary:

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Ham4Db.Core.Protection;
 
 /// <summary>Whether a cluster has the setup that the guarantees are made for. It is independent of the cluster's health.</summary>
@@ -29,6 +31,14 @@ public sealed record ClusterProtection(bool IsProtected, IReadOnlyList<Protectio
 
     /// <summary>It was protected when its primary failed just now, and lacks only what that failure explains.</summary>
     public bool IsFailingOver { get; init; }
+
+    /// <summary>The latest term that its agents have elected; absent if its managers choose the primary.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ElectionTerm { get; init; }
+
+    /// <summary>Why its agents hold no elections, although the configuration asks for them; absent otherwise.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ElectionObstacle { get; init; }
 
     /// <summary>Whether a failure can explain everything that the cluster lacks.</summary>
     public bool IsOnlyImpaired() => Lacks.All(lack => Impairments.Contains(lack.Code));

@@ -21,10 +21,9 @@ public static class Differences
             .OfType<Difference>();
         if (primary.IsUnderElections)
         {
-            // An agent takes a manager's unfinished move for an operator's stop.
-            var resumed = primary.Snapshot.IsReadOnly ? [] : interrupted;
-            return primary.IsLastCheckValid
-                ? [.. resumed, .. Find(topology, primary, policy).Where(IsLeftToManagers)]
+            // An agent takes a manager's unfinished move for an operator's stop. No route changes during an election.
+            return primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }
+                ? [.. interrupted, .. Find(topology, primary, policy).Where(IsLeftToManagers)]
                 : [];
         }
 

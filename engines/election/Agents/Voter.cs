@@ -60,6 +60,17 @@ public sealed partial class Voter(
 
             var isRepeated = _state.RecordOf(record.Term) is not null;
             var next = _state.Learning([.. earlier, record], settled) with { Promised = record.Term };
+
+            // A standby site's servers replicate through its leader, and could not acknowledge like that.
+            if (
+                _state.Records is [.., var last]
+                && last.Rules.Find(name) is { Votes: false }
+                && record.Rules.Find(name) is { Votes: true }
+            )
+            {
+                next = next with { Route = next.Route with { Source = null } };
+            }
+
             await (isRepeated ? SaveAsync(next) : EnterAsync(next, record.IsRenewal() && record.Primary == name));
             return true;
         });

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Net.Sockets;
 using Ham4Db.Core.Gtid;
 using MySqlConnector;
 
@@ -45,7 +44,7 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
         {
             return await _session.LookAsync(ReadLookAsync);
         }
-        catch (Exception e) when (e is DbException or TimeoutException)
+        catch (Exception e) when (e is DbException or TimeoutException or IOException)
         {
             return new(ServerRole.Down);
         }
@@ -100,11 +99,7 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
                 $"SET GLOBAL {Words.SourcePlugin}_enabled = OFF; SET GLOBAL {Words.ReplicaPlugin}_enabled = OFF"
             );
         }
-        catch (MySqlException e)
-            when (e.InnerException is SocketException
-                && e.ErrorCode == MySqlErrorCode.UnableToConnectToHost
-                && (host.ProcessId is null || (_process is not null && host.ProcessId != _process.Id))
-            )
+        catch (Exception e) when (e is DbException or TimeoutException or IOException && IsDownOrStarting(e))
         {
             // It is down or starting, and will be inert. A process that has had a role refuses connections as it shuts down.
         }
@@ -122,12 +117,20 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _session.DisposeAsync();
 
+    private bool IsDownOrStarting(Exception failure) =>
+        host.ProcessId is not { } running
+        || (
+            failure is MySqlException { ErrorCode: MySqlErrorCode.UnableToConnectToHost }
+            && _process is { Id: var known }
+            && running != known
+        );
+
     private async Task<ServerLook> ReadLookAsync()
     {
         var state = await ReadStateAsync();
         NoteRefusal(state.Channel);
         var log = Current.Written = state.Written;
-        var process = $"{host.BootId} {host.ProcessId}";
+        var process = host.ProcessName;
         if (state is { Channel: { } channel, IsLeading: false } && _state.IsEnrolled)
         {
             var isOperators = _state.Duty == Duty.Follow && _state.Process == process;

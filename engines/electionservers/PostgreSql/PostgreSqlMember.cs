@@ -74,7 +74,7 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
         return new(role, isKnown ? server.Log : null)
         {
             Backlog = hasBacklog ? new(server.Term, server.Applied) : null,
-            Process = $"{host.BootId} {host.ProcessId}",
+            Process = host.ProcessName,
             Route = new(isTermLink ? null : link?.Address, Receives: link is { IsStopped: false }),
             HasForeignLink = link is { IsStopped: false, Name: not CascadeName } && !isTermLink,
         };

@@ -15,6 +15,7 @@ public sealed class ClusterStateWriter(
     DiskWatch disks,
     SetupWatch setups,
     ElectionWatch elections,
+    ElectionCharter charter,
     OwnParts parts,
     FleetStore store,
     ManagerHeartbeats managers,
@@ -55,6 +56,7 @@ public sealed class ClusterStateWriter(
                 : null,
             Pause = options.Pauses.Find(topology)?.ToNotice(time.GetUtcNow()),
             ElectionWait = elections.Wait,
+            ElectionObstacle = charter.Obstacle,
             Unroutable = unroutable,
             Findings = findings,
             FailedChecks =

@@ -1,7 +1,13 @@
 namespace Ham4Db.Cli.Client;
 
 /// <summary>Whether a cluster is protected.</summary>
-internal sealed record ProtectionModel(bool IsProtected, IReadOnlyList<LackModel> Lacks, bool IsFailingOver = false);
+internal sealed record ProtectionModel(
+    bool IsProtected,
+    IReadOnlyList<LackModel> Lacks,
+    bool IsFailingOver = false,
+    long? ElectionTerm = null,
+    string? ElectionObstacle = null
+);
 
 /// <summary>One thing that a cluster lacks to be protected.</summary>
 internal sealed record LackModel(

@@ -15,6 +15,15 @@ internal static class ProtectionView
             return;
         }
 
+        if (protection.ElectionTerm is { } term)
+        {
+            screen.Line($"  The agents elect the primary. This is term {term}.");
+        }
+        else if (protection.ElectionObstacle is { } obstacle)
+        {
+            screen.Line($"  [yellow]The agents do not elect the primary yet.[/] {SafeText.Markup(obstacle)}");
+        }
+
         // The remedies are for a setup, and nobody should follow them during a failover.
         if (protection.IsFailingOver)
         {

@@ -174,7 +174,7 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
     {
         _refused = _server.IsRefused ? _server.AgentLink : null;
         var relay = _server.IsSourceEnabled ? [] : _server.Relay.Where(entry => !_server.HasApplied(entry)).ToList();
-        var isOperators = state.Duty == Duty.Follow && state.Process == $"{_server.Process.Id}";
+        var isOperators = state.Duty == Duty.Follow && state.Process == ProcessName;
         if (
             state.IsEnrolled
             && !isOperators

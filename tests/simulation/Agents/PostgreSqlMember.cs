@@ -17,8 +17,7 @@ internal sealed class PostgreSqlMember(PostgreSqlServer server, SimProcess agent
     public override Task EnrollAsync(VoterState state)
     {
         _server.StartsInert = true;
-        _server.LeadingProcess =
-            state.Duty == Duty.Lead && state.Process == $"{_server.Process.Id}" ? _server.Process : null;
+        _server.LeadingProcess = state.Duty == Duty.Lead && state.Process == ProcessName ? _server.Process : null;
         return Task.CompletedTask;
     }
 

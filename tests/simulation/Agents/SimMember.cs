@@ -19,6 +19,8 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
 
     protected World World => server.World;
 
+    protected string ProcessName => $"{server.Host.Boots} {server.Process.Id}";
+
     protected string Name => $"{server.Key()}";
 
     public static SimMember Beside(Server server, SimProcess agent, Func<bool> isHalfBuilt) =>
@@ -42,7 +44,7 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
 
         server.IsOwedStart = false;
         _lookedAt = server.Process;
-        return Look(state) with { Process = $"{server.Process.Id}" };
+        return Look(state) with { Process = ProcessName };
     }
 
     public abstract Task EnrollAsync(VoterState state);

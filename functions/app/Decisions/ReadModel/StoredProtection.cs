@@ -21,6 +21,8 @@ internal static class StoredProtection
         return protection with
         {
             IsFailingOver = HasPrimaryFailed(view) && !protection.IsProtected && protection.IsOnlyImpaired(),
+            ElectionTerm = view.State.Term.Election?.Number,
+            ElectionObstacle = view.Record.ElectionObstacle,
         };
     }
 

@@ -130,6 +130,15 @@ public sealed class ElectionWatch(
                 NoteWait(reason: null);
                 return false;
             case Wait wait:
+                // Only the stored primary is watched closely enough for the gate to give it up.
+                if (
+                    wait.Obstacle == Obstacle.PrimaryMayWork
+                    && _seen.Reports.Any(report => report.Acted == _seen.Records[^1].Term)
+                )
+                {
+                    records.Follow(new Keep(_seen.Records[^1], IsOpen: false), _seen, client, cancellationToken);
+                }
+
                 var isStopped = topology.Primary is not { IsLastCheckValid: true, Snapshot.IsReadOnly: false };
                 var isKnown = wait.Obstacle is not (Obstacle.PrimaryMayWork or Obstacle.RecentPromise);
                 NoteWait(isStopped && isKnown ? ElectionWishes.Explain(wait, _seen, intent.Rules) : null);

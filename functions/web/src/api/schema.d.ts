@@ -500,6 +500,13 @@ export interface components {
             lacks: components["schemas"]["ProtectionLack"][];
             /** @description It was protected when its primary failed just now, and lacks only what that failure explains. */
             isFailingOver?: boolean;
+            /**
+             * Format: int64
+             * @description The latest term that its agents have elected; absent if its managers choose the primary.
+             */
+            electionTerm?: null | number;
+            /** @description Why its agents hold no elections, although the configuration asks for them; absent otherwise. */
+            electionObstacle?: null | string;
         };
         /** @description Rules of analysis and planning that are in force for a cluster. */
         ClusterRules: {

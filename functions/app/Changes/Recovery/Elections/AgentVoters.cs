@@ -16,9 +16,13 @@ public sealed class AgentVoters(AgentDirectory agents, AgentClient client, TimeP
     // A seal may have to stop a server and start it again.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan LookPatience = TimeSpan.FromSeconds(1.5);
+
+    // An agent kills a server that needs more than 3 s. The others can elect without it, so clients need not wait longer.
+    private static readonly TimeSpan SealPatience = TimeSpan.FromSeconds(3.5);
     private static readonly TimeSpan SilentPatience = TimeSpan.FromMilliseconds(20);
 
     private readonly ConcurrentDictionary<string, Task<Report?>> _looks = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Task> _overdue = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _failures = new(StringComparer.Ordinal);
 
     /// <summary>The server that a member of the rules stands for.</summary>
@@ -34,23 +38,38 @@ public sealed class AgentVoters(AgentDirectory agents, AgentClient client, TimeP
     /// <param name="link">The account with which members replicate; null leaves the one that the agent has.</param>
     public IVoter Of(Member member, DatabaseEngine engine, LinkAccount? link) =>
         new RemoteVoter(request =>
-            request.Kind == VoteKind.Look
-                ? LookAsync(member.Name, () => SendAsync(member, engine, link, request))
-                : SendAsync(member, engine, link, request)
+            request.Kind switch
+            {
+                VoteKind.Look => LookAsync(member.Name, () => SendAsync(member, engine, link, request)),
+                VoteKind.Promise or VoteKind.Assign => AwaitAsync(
+                    member.Name,
+                    SendAsync(member, engine, link, request),
+                    IsOverdue(member.Name) ? SilentPatience : SealPatience
+                ),
+                _ => SendAsync(member, engine, link, request),
+            }
         );
 
     // A lost host must not hold up every pass. Its request continues, and the next pass waits again if it has succeeded.
-    private async Task<Report?> LookAsync(string member, Func<Task<Report?>> send)
+    private Task<Report?> LookAsync(string member, Func<Task<Report?>> send)
     {
         var last = _looks.GetValueOrDefault(member);
-        var isResponsive = last is null or { IsCompletedSuccessfully: true, Result: not null };
+        var isResponsive = last is null or { IsCompletedSuccessfully: true, Result: not null } && !IsOverdue(member);
         var look = last is { IsCompleted: false } ? last : _looks[member] = send();
+        return AwaitAsync(member, look, isResponsive ? LookPatience : SilentPatience);
+    }
+
+    private bool IsOverdue(string member) => _overdue.GetValueOrDefault(member) is { IsCompleted: false };
+
+    private async Task<Report?> AwaitAsync(string member, Task<Report?> request, TimeSpan patience)
+    {
         try
         {
-            return await look.WaitAsync(isResponsive ? LookPatience : SilentPatience, time);
+            return await request.WaitAsync(patience, time);
         }
         catch (TimeoutException)
         {
+            _overdue[member] = request;
             return null;
         }
     }

@@ -78,7 +78,9 @@ public sealed class ElectPrimary(
         }
 
         // An operator's request means the term in which its primary leads, if there still is one.
-        var ended = request.EndsTerm ?? (newest.Primary == $"{request.Primary}" ? newest.Term : newest.Term - 1);
+        var isMeant =
+            newest.Primary == $"{request.Primary}" || (request.IsForced && seen.Of(newest.Primary)?.Log is null);
+        var ended = request.EndsTerm ?? (isMeant ? newest.Term : newest.Term - 1);
         var isDue = newest.Term == ended;
         var policy = await FindPolicyAsync(topology, request, cancellationToken);
         var plan = input.Plan
@@ -120,9 +122,7 @@ public sealed class ElectPrimary(
             request.Designated is { } designated && request.Kind != RecoveryKind.PlannedTakeover
                 ? $"{designated}"
                 : null;
-        var (decision, last) = await driver.DriveAsync(request.ClusterId, () =>
-            RepeatAsync(topology, Intend, seen, ended, cancellationToken)
-        );
+        var (decision, last) = await driver.DriveAsync(request.ClusterId, DriveAsync);
         if (decision is not Keep kept || kept.Record.Term <= ended)
         {
             return OutcomeOf(input).With(Explain(decision, last, intent, input));
@@ -142,6 +142,42 @@ public sealed class ElectPrimary(
             cancellationToken
         );
 
+        async Task<(Decision, Survey)> DriveAsync()
+        {
+            if (request.Kind != RecoveryKind.PlannedTakeover)
+            {
+                return await RepeatAsync(topology, Intend, seen, ended, Patience, cancellationToken);
+            }
+
+            var (result, reports) = await RepeatAsync(
+                topology,
+                Intend,
+                seen,
+                ended,
+                Switchover.BudgetOf(plan) / 2,
+                cancellationToken
+            );
+            if (
+                result is not Keep { IsOpen: false, Record: var led }
+                || led.Term <= ended
+                || reports.Reports.Any(report =>
+                    report.Acted == led.Term && led.Rules.AcknowledgersOf(led.Primary).Contains(report.Name)
+                )
+            )
+            {
+                return (result, reports);
+            }
+
+            // No replica reaches the candidate. Nothing can be undone, so the old primary is elected again.
+            var back = ElectionWishes.Of(state, topology) with
+            {
+                Rules = ElectionWishes.Succeeding(led, newest.Rules),
+                FailedTerm = led.Term,
+                Candidates = [$"{request.Primary}"],
+            };
+            return await RepeatAsync(topology, _ => back, reports, led.Term, Patience, cancellationToken);
+        }
+
         Intent Intend(Survey reports)
         {
             var order = ElectionWishes.CandidatesOf(topology, policy, plan.Candidate, reports);
@@ -160,6 +196,7 @@ public sealed class ElectPrimary(
         Func<Survey, Intent> intend,
         Survey seen,
         long ended,
+        TimeSpan patience,
         CancellationToken cancellationToken
     )
     {
@@ -184,7 +221,7 @@ public sealed class ElectPrimary(
                     && intent.SwitchTo is null,
                 _ => decision is Ended,
             };
-            if (isOver || time.GetElapsedTime(advancedAt) > Patience)
+            if (isOver || time.GetElapsedTime(advancedAt) > (decision is Keep ? patience : Patience))
             {
                 return (decision, seen);
             }
@@ -254,15 +291,22 @@ public sealed class ElectPrimary(
     {
         try
         {
-            if (
-                primary.Engine == DatabaseEngine.MySql
-                && (await engines.For(primary).PingAsync(primary, FailoverTimeouts.Probe, cancellationToken)).IsWritable
-                    == true
-            )
+            if (primary.Engine != DatabaseEngine.MySql)
             {
-                await using var session = await sessions.OpenAsync(ticket, primary, cancellationToken);
-                await fence.ResumeEventsAsync(ticket, session, cancellationToken);
+                return;
             }
+
+            // Enabling an event is a commit, so a primary that has not opened only has its events marked as paused.
+            var ping = await engines.For(primary).PingAsync(primary, FailoverTimeouts.Probe, cancellationToken);
+            await using var session = await sessions.OpenAsync(ticket, primary, cancellationToken);
+            await (
+                ping.IsWritable == true
+                    ? fence.ResumeEventsAsync(ticket, session, cancellationToken)
+                    : session.FollowUpAsync(
+                        open => open.SetEventsAsync(enabled: false, cancellationToken),
+                        cancellationToken
+                    )
+            );
         }
         catch (Exception exception)
             when (exception is InstanceOperationException or InstanceUnreachableException or RecoveryStoppedException)

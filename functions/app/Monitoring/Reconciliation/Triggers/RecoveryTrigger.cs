@@ -136,6 +136,16 @@ public sealed class RecoveryTrigger(
             return true;
         }
 
+        // A seal may restart the old primary.
+        if (
+            state.HoldsElections()
+            && change is { Kind: RecoveryKind.PlannedTakeover }
+            && change.Failed == finding.Instance
+        )
+        {
+            return true;
+        }
+
         return topology.Members.GetValueOrDefault(finding.Instance)?.Snapshot is { Condition: not null } snapshot
             && (
                 state.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }

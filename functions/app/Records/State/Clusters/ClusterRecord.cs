@@ -37,6 +37,10 @@ public sealed record ClusterRecord : StoredRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ElectionWait { get; init; }
 
+    /// <summary>What keeps its agents from beginning to hold elections; null for nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ElectionObstacle { get; init; }
+
     /// <summary>What the analysis says of its instances.</summary>
     public IReadOnlyList<Finding> Findings { get; init; } = [];
 
