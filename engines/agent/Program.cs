@@ -67,7 +67,7 @@ if (beforeStart)
 
 if (beforeStop)
 {
-    await ElectedMySql.BeforeStopAsync(options);
+    await MySqlStop.PrepareAsync(options);
     return 0;
 }
 

@@ -12,8 +12,10 @@ configure() {
 # /etc/ham4db/host stays, because the server does not start without the certificate there.
 unconfigure() {
   [ ! -e "$units/ham4db-agent-helper.socket" ] || systemd disable --now ham4db-agent-helper.socket
-  [ ! -e "$units/ham4db-agent-boot.service" ] || systemd disable --now ham4db-agent-boot.service
-  rm -f "$units/ham4db-agent-boot.service"
+  for guard in boot start stop; do
+    [ ! -e "$units/ham4db-agent-$guard.service" ] || systemd disable --now "ham4db-agent-$guard.service"
+    rm -f "$units/ham4db-agent-$guard.service"
+  done
   rm -f /etc/ham4db/agent.json /etc/ham4db/agent.env /etc/ham4db/host/settings.json "$units"/ham4db-agent-helper*
   rm -f "$units/ham4db-agent.service.d/00-opengauss.conf" "$units/ham4db-agent.service.d/zz-joined.conf"
   rm -f /etc/sysctl.d/60-ham4db.conf

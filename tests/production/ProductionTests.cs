@@ -205,7 +205,7 @@ public sealed class ProductionTests(Supplies supplies)
     }
 
     // The store's own commits wait for them too, and their firewalls keep them from resetting their old connections.
-    private static async Task FailReplicasAsync(Lab lab, Shop shop)
+    internal static async Task FailReplicasAsync(Lab lab, Shop shop)
     {
         var replicas = shop.Servers.Except([await shop.FindPrimaryAsync()]).ToList();
         await lab.ControlAsync(["off", .. replicas]);

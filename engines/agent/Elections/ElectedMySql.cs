@@ -55,18 +55,6 @@ internal sealed class ElectedMySql(
             ]
         );
 
-    /// <summary>Runs before the server's service stops it.</summary>
-    public static async Task BeforeStopAsync(AgentOptions options)
-    {
-        if (
-            DataLock.FindHolder(options.Database.DataFolder) is { Alive: true, Pid: var pid }
-            && !await StopHook.PrepareAsync(new("", ConnectionOf(options.Database), "", ""))
-        )
-        {
-            ProcessTable.Kill(pid, ProcessTable.Find(pid)?.StartTicks ?? 0);
-        }
-    }
-
     public override async Task<string?> WhyNotEnrollAsync()
     {
         try
@@ -130,7 +118,7 @@ internal sealed class ElectedMySql(
     protected override Task StartServerAsync() => server.StartAsync(CancellationToken.None);
 
     // On a socket, the driver completes caching_sha2_password only over TLS.
-    private static string ConnectionOf(DatabaseOptions database) =>
+    public static string ConnectionOf(DatabaseOptions database) =>
         new MySqlConnectionStringBuilder
         {
             Server = database.MySql.Socket,

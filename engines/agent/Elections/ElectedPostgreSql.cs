@@ -36,9 +36,6 @@ internal sealed class ElectedPostgreSql(
         new ServerConfiguration(Database, _options.StateFolder).File
         ?? Path.Combine(Database.DataFolder, "postgresql.conf");
 
-    // The link that the server had before its agent took it over, as lines of postgresql.conf.
-    private string OrdinaryFile => Path.Combine(_folder, "ordinary.conf");
-
     public override async Task<string?> WhyNotEnrollAsync()
     {
         try
@@ -63,7 +60,7 @@ internal sealed class ElectedPostgreSql(
         if (!files.IsInstalled)
         {
             DurableFile.Write(
-                OrdinaryFile,
+                PostgreSqlStart.OrdinaryFileIn(_folder),
                 Encoding.UTF8.GetBytes(
                     string.Join('\n', ReadOrdinary().Select(one => SettingFiles.LineOf(one.Key, one.Value)))
                 ),
@@ -128,9 +125,7 @@ internal sealed class ElectedPostgreSql(
 
     protected override Task<IMemberServer> CreateAdapterAsync(string member, StoredLink link)
     {
-        var own = new TermSettings(_folder).IsInstalled
-            ? new SettingFiles(_folder, OrdinaryFile).ReadMain()
-            : ReadOrdinary();
+        var own = PostgreSqlStart.FindOrdinaryLink(_options) ?? ReadOrdinary();
         var connection = StandbySettings.Connection(
             _options,
             new(),

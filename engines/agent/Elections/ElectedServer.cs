@@ -1,4 +1,5 @@
 using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Instances;
@@ -22,11 +23,14 @@ internal abstract class ElectedServer(
     private readonly string _owedStart = Path.Combine(options.StateFolder, "owes-start");
     private (StoredLink? Link, IMemberServer Adapter)? _current;
     private long? _outdatedTerm;
+    private string? _problem;
     private Task _starting = Task.CompletedTask;
 
     public bool CanRebuild => false;
 
-    public string BootId { get; } = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
+    /// <remarks>A container can lose unflushed data too, and shares its kernel's ID.</remarks>
+    public string BootId { get; } =
+        $"{File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim()}.{ProcessTable.Find(1)?.StartTicks}";
 
     public string ProcessName => $"{BootId} {process.Identify()}";
 
@@ -53,6 +57,12 @@ internal abstract class ElectedServer(
         }
 
         var look = await Adapter.LookAsync(state);
+        if (look.Problem is { } problem && problem != _problem)
+        {
+            Log.ElectionStepFailed(logger, problem);
+        }
+
+        _problem = look.Problem;
         if (look.Role != ServerRole.Down && File.Exists(_owedStart))
         {
             File.Delete(_owedStart);

@@ -8,7 +8,22 @@ namespace Ham4Db.Agent.Elections;
 /// <summary>What must precede every start of a PostgreSQL server whose agent votes.</summary>
 internal static class PostgreSqlStart
 {
+    private const int LockAttempts = 500;
+    private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(10);
+
     public static string FolderIn(string stateFolder) => Path.Combine(stateFolder, "role");
+
+    /// <summary>The link that the server had before its agent took it over, as lines of postgresql.conf.</summary>
+    public static string OrdinaryFileIn(string folder) => Path.Combine(folder, "ordinary.conf");
+
+    /// <summary>The settings of that link; null without elections.</summary>
+    public static IReadOnlyDictionary<string, string>? FindOrdinaryLink(AgentOptions options)
+    {
+        var folder = FolderIn(options.StateFolder);
+        return new TermSettings(folder).IsInstalled
+            ? new SettingFiles(folder, OrdinaryFileIn(folder)).ReadMain()
+            : null;
+    }
 
     /// <summary>Does nothing without elections, or while the server runs.</summary>
     public static void Prepare(AgentOptions options)
@@ -23,6 +38,8 @@ internal static class PostgreSqlStart
             return;
         }
 
+        using var turn = TakeTurn(Path.Combine(folder, "start.lock"));
+
         // Restored files may hold the role that the server had when they were copied.
         var settings = new ServerConfiguration(options.Database, options.StateFolder).Settings;
         if (settings.ReadAutomatic().Keys.Intersect(TermSettings.Owned).Any())
@@ -33,5 +50,21 @@ internal static class PostgreSqlStart
         new StartNotes(folder, data).PrepareStart(
             control.IsShutDown ? new(control.Timeline, (long)control.Checkpoint) : null
         );
+    }
+
+    // The agent and the guard's unit may both prepare the same start.
+    private static FileStream TakeTurn(string path)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return new(path, FileMode.OpenOrCreate, FileAccess.Read, FileShare.None);
+            }
+            catch (IOException) when (attempt < LockAttempts)
+            {
+                Thread.Sleep(LockPause);
+            }
+        }
     }
 }

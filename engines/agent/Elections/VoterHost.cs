@@ -55,7 +55,7 @@ internal sealed class VoterHost(
                 return new();
             }
 
-            var problem = report.IsEnrolled ? _problem : await server.WhyNotEnrollAsync();
+            var problem = report.IsEnrolled ? _problem ?? report.Problem : await server.WhyNotEnrollAsync();
             var json = JsonSerializer.SerializeToUtf8Bytes(
                 report with
                 {

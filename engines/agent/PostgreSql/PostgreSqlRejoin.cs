@@ -1,4 +1,5 @@
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Agent.Rebuilding;
@@ -65,8 +66,9 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             _kept.Restore();
         }
 
-        var ownConnection = _server.ReadSettingAsync("primary_conninfo", cancellationToken);
-        var ownSlot = _server.ReadSettingAsync("primary_slot_name", cancellationToken);
+        var underElections = PostgreSqlStart.FindOrdinaryLink(options);
+        var ownConnection = ReadOwnAsync("primary_conninfo");
+        var ownSlot = ReadOwnAsync("primary_slot_name");
         var facts = await source.ReadAsync(progress.Warn, cancellationToken);
         var connection = StandbySettings.Connection(options, request, await ownConnection, facts?.ConnInfo ?? "");
         source = new(options.Database, programs, request, connection);
@@ -103,7 +105,11 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             {
                 await WaitForLoginAsync(progress, cancellationToken);
             }
-            await WaitForStreamAsync(request, cancellationToken);
+            // An elected cluster's member starts inert, and its agent links it afterward.
+            if (underElections is null)
+            {
+                await WaitForStreamAsync(request, cancellationToken);
+            }
         }
         catch (Exception e) when (e is not OperationCanceledException && isNewSlot && !_server.IsRunning)
         {
@@ -118,6 +124,9 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             _backup.DeleteOldData();
         }
         _journal.ForgetUnsavedData();
+
+        async Task<string> ReadOwnAsync(string name) =>
+            underElections?.GetValueOrDefault(name, "") ?? await _server.ReadSettingAsync(name, cancellationToken);
     }
 
     // The directory gets a name of its own at once, so that no later attempt deletes it.

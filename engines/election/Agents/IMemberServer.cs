@@ -58,6 +58,9 @@ public sealed record ServerLook(ServerRole Role, Position? Log = null)
     /// <summary>Whether someone else has set up its link, which then belongs to no term.</summary>
     public bool HasForeignLink { get; init; }
 
+    /// <summary>Why a server that responds counts as down.</summary>
+    public string? Problem { get; init; }
+
     /// <inheritdoc cref="Report.NeedsRenewal"/>
     public bool NeedsRenewal { get; init; }
 }

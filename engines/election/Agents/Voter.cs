@@ -204,6 +204,7 @@ public sealed partial class Voter(
             NeedsRebuild = NeedsRebuild(look),
             Activity = ActivityOf(look),
             NeedsRenewal = look.NeedsRenewal,
+            Problem = look.Problem,
             PromiseAge = time.GetElapsedTime(_promisedAt),
             StalledFor = time.GetElapsedTime(_advancedAt),
             Ticket = new(process, time.GetTimestamp()),

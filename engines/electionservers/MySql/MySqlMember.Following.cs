@@ -13,6 +13,9 @@ public sealed partial class MySqlMember
     private const int RefusedPosition = 1236;
     private const int RefusedPositionSinceMySql8 = 13114;
 
+    // After a power failure, the server may be unable to load the channel's files.
+    private static readonly int[] DamagedChannel = [1201, 1371, 1380, 1794, 1871, 1872];
+
     /// <inheritdoc/>
     public Task DonateAsync(TermRecord record) => Current.Links.AdmitAsync(LinkAccounts.OfCandidate(record.Term));
 
@@ -151,8 +154,21 @@ public sealed partial class MySqlMember
         }
 
         await _session.ExecuteAsync($"SET GLOBAL {Words.ReplicaPlugin}_enabled = {(acknowledges ? "ON" : "OFF")}");
-        await _session.ExecuteAsync($"{Words.ChangeSource} {string.Join(", ", settings)}");
-        await StartThreadsAsync(route);
+        try
+        {
+            await ChangeSourceAsync();
+        }
+        catch (MySqlException e) when (DamagedChannel.Contains(e.Number))
+        {
+            await _session.ExecuteAsync($"RESET {Words.Replica}");
+            await ChangeSourceAsync();
+        }
+
+        async Task ChangeSourceAsync()
+        {
+            await _session.ExecuteAsync($"{Words.ChangeSource} {string.Join(", ", settings)}");
+            await StartThreadsAsync(route);
+        }
     }
 
     private async Task UseOrdinaryAccountAsync(State state)

@@ -46,7 +46,12 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
         }
         catch (Exception e) when (e is DbException or TimeoutException or IOException)
         {
-            return new(ServerRole.Down);
+            return new(ServerRole.Down)
+            {
+                Problem = e is MySqlException { Number: > 0, ErrorCode: not MySqlErrorCode.UnableToConnectToHost }
+                    ? e.Message
+                    : null,
+            };
         }
     }
 

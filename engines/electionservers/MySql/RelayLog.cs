@@ -100,25 +100,52 @@ internal sealed class RelayLog(KeptSession session, Vocabulary words, GtidPositi
     {
         // The stored position can be stale after a crash, so the file is read from its start.
         var position = 4L;
-        while (file.Length > 0 && await ReadPageAsync(file, position) is { } page)
+        while (file.Length > 0)
         {
-            foreach (var entry in page.Take(PageSize))
+            var page = await TryReadAsync(file, position, PageSize + 1);
+            foreach (var entry in page?.Take(PageSize) ?? await ReadUndamagedAsync(file, position))
             {
                 yield return entry;
             }
 
-            (file, position) = page.Count > PageSize ? (file, page[^1].Number("Pos")!.Value) : (NextFile(file), 4);
+            (file, position) = page switch
+            {
+                null => ("", 0),
+                { Count: > PageSize } => (file, page[^1].Number("Pos")!.Value),
+                _ => (NextFile(file), 4),
+            };
         }
     }
 
-    private async Task<List<Row>?> ReadPageAsync(string file, long position)
+    // A power failure can tear an event, and the server then returns none of those before it.
+    private async Task<List<Row>> ReadUndamagedAsync(string file, long position)
+    {
+        List<Row> readable = [];
+        for (var tooMany = PageSize + 1; tooMany - readable.Count > 1; )
+        {
+            var count = (readable.Count + tooMany) / 2;
+            if (await TryReadAsync(file, position, count) is { } page && page.Count == count)
+            {
+                readable = page;
+            }
+            else
+            {
+                tooMany = count;
+            }
+        }
+
+        return readable;
+    }
+
+    /// <returns>Null if the file is missing or damaged.</returns>
+    private async Task<List<Row>?> TryReadAsync(string file, long position, int count)
     {
         try
         {
             var name = MySqlHelper.EscapeString(file);
-            return await session.QueryAsync($"SHOW RELAYLOG EVENTS IN '{name}' FROM {position} LIMIT {PageSize + 1}");
+            return await session.QueryAsync($"SHOW RELAYLOG EVENTS IN '{name}' FROM {position} LIMIT {count}");
         }
-        catch (MySqlException e) when (e.Message.Contains("Could not find target log", StringComparison.Ordinal))
+        catch (MySqlException e) when (e.ErrorCode == MySqlErrorCode.ErrorWhenExecutingCommand)
         {
             return null;
         }

@@ -52,7 +52,12 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
         }
         catch (Exception e) when (e is DbException or TimeoutException)
         {
-            return new(ServerRole.Down);
+            return new(ServerRole.Down)
+            {
+                Problem = e is PostgresException { SqlState: not PostgresErrorCodes.CannotConnectNow }
+                    ? e.Message
+                    : null,
+            };
         }
 
         _lastState = server with { Acted = state.Acted };

@@ -56,6 +56,32 @@ public sealed class EngineContractTests
     }
 
     [Theory, Engines("MariaDb", "MySql")]
+    public async Task A_follower_whose_relay_log_is_torn_applies_what_is_whole_and_joins_again(Engine engine)
+    {
+        await using var servers = await StartAsync(engine, count: 2);
+        var (primary, follower) = (servers["db1"], (MySqlHost)servers["db2"]);
+        var record = await servers.OpenAsync(term: 1, primary, follower);
+        await primary.InsertAsync();
+        await UntilAsync(async () => (await follower.ReadIdsAsync()).Count == 1);
+        await using var block = await follower.BlockApplierAsync();
+        long[] ids = [await primary.InsertAsync(), await primary.InsertAsync()];
+        await follower.KillAsync();
+        follower.TearRelayLog();
+        await follower.StartAsync();
+        await follower.EndAdapterAsync();
+
+        await UntilAsync(async () =>
+            await follower.Adapter.LookAsync(Servers.Enrolled(acted: 1))
+                is { Role: ServerRole.Inert, Log: not null, Backlog: null }
+        );
+
+        Assert.Contains(ids[0], await follower.ReadIdsAsync());
+        Assert.DoesNotContain(ids[1], await follower.ReadIdsAsync());
+        await follower.Adapter.FollowAsync(record, ReplicaRoute.Direct);
+        await UntilAsync(async () => (await follower.ReadIdsAsync()).IsSupersetOf(ids));
+    }
+
+    [Theory, Engines("MariaDb", "MySql")]
     public async Task A_follower_with_writes_of_its_own_reports_no_position(Engine engine)
     {
         await using var servers = await StartAsync(engine, count: 3);

@@ -73,6 +73,14 @@ internal sealed class MySqlHost(Topology topology, DatabaseServer server, Func<s
         return connection;
     }
 
+    /// <summary>Removes the end of the stopped server's latest relay log, as a power failure can.</summary>
+    public void TearRelayLog()
+    {
+        var latest = Directory.GetFiles(DataFolder, "*relay*.0*").Max(StringComparer.Ordinal)!;
+        using var file = File.OpenWrite(latest);
+        file.SetLength(file.Length - 10);
+    }
+
     protected override IMemberServer CreateAdapter() => new MySqlMember(Options, server.Folder, this);
 
     protected override DbConnection CreateApplicationConnection() =>

@@ -1,0 +1,78 @@
+namespace Ham4Db.Production.Tests;
+
+/// <summary>A protected cluster is handed to its agents' elections, and taken back, under writes.</summary>
+public sealed class ElectionTests(Supplies supplies)
+{
+    private const string Elects = "ham4db status shop | grep 'The agents elect the primary'";
+
+    [Fact]
+    public Task PostgreSQL_holds_elections_and_ends_them() => HoldAndEndAsync("postgresql");
+
+    [Theory, LongData("mariadb"), LongData("mysql")]
+    public async Task MariaDB_and_MySQL_hold_elections_and_end_them(string engine)
+    {
+        await (engine == "mysql" ? supplies.AddMySqlAsync() : Task.CompletedTask);
+        await HoldAndEndAsync(engine);
+    }
+
+    [Theory, LongData(false), LongData(true)]
+    public async Task MySQL_confirms_no_waiting_commit_when_it_is_stopped(bool holdsElections)
+    {
+        await supplies.AddMySqlAsync();
+        await using var lab = new Lab(supplies, "mysql");
+        using var shop = new Shop(lab);
+        await lab.AddAsync(["m1", .. shop.Servers]);
+        await shop.FollowManualAsync(skips: "ham4db storage share shop");
+        await shop.StartWritingAsync("10.0.0.11", "10.0.0.12", "10.0.0.13");
+        await (holdsElections ? BeginAsync(lab) : Task.CompletedTask);
+        await shop.SurviveAsync("stop of the guard alone", () =>
+            lab.RunAsync("db1", "systemctl restart ham4db-agent-stop")
+        );
+
+        await lab.ControlAsync("cut", "db2");
+        await lab.ControlAsync("cut", "db3");
+        var insert =
+            $"{lab.MySqlClient} -h 10.0.0.11 -u shop -p{shop.Password} shop -e 'INSERT INTO orders VALUES (1)'";
+        var client = lab.ControlAsync("client", $"{insert} 2>&1 && echo confirmed || true");
+        await lab.UntilAsync("db1", "mysql -e 'SHOW PROCESSLIST' | grep 'semi-sync.*VALUES (1)'");
+        await lab.RunAsync("db1", "systemctl stop mysql");
+
+        Assert.DoesNotContain("confirmed", await client, StringComparison.Ordinal);
+    }
+
+    private static async Task BeginAsync(Lab lab)
+    {
+        await lab.RunAsync(
+            "m1",
+            """sed -i '0,/^{/s||{ "ElectionClusterFilters": ["*"],|' /etc/ham4db/ham4db.conf.json; ham4db configuration reload"""
+        );
+        await lab.UntilAsync("m1", $"{Elects} | grep -v 'term 0'");
+    }
+
+    private async Task HoldAndEndAsync(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab);
+        await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
+        await shop.FollowManualAsync(skips: "ham4db storage share shop");
+        await shop.StartWritingAsync();
+
+        await shop.SurviveAsync("beginning", () => BeginAsync(lab));
+        await shop.SurviveAsync("switchover", () => shop.RunAsync("m1", $"ham4db switchover shop --to db2:{lab.Port}"));
+        await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
+        await lab.RunAsync(await shop.FindPrimaryAsync(), "journalctl -u ham4db-agent | grep 'duty is Lead'");
+        await shop.SurviveAsync("power failure of both replicas", () => ProductionTests.FailReplicasAsync(lab, shop));
+
+        await shop.SurviveAsync("end", async () =>
+        {
+            await lab.RunAsync(
+                "m1",
+                """sed -i 's|"ElectionClusterFilters": ....., *||' /etc/ham4db/ham4db.conf.json; ham4db configuration reload"""
+            );
+            await lab.UntilAsync("m1", $"! {Elects}");
+        });
+        await shop.SurviveAsync("power failure without elections", () =>
+            ProductionTests.FailPrimaryAsync(lab, shop, "off", "on")
+        );
+    }
+}
