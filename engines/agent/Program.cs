@@ -61,7 +61,7 @@ if (afterStop)
 
 if (beforeStart)
 {
-    PostgreSqlStart.Prepare(options);
+    await PostgreSqlStart.PrepareAsync(options);
     return 0;
 }
 

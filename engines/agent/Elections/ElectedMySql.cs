@@ -1,5 +1,4 @@
 using Ham4Db.Agent.Actions;
-using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Joining;
@@ -85,7 +84,7 @@ internal sealed class ElectedMySql(
     public override async Task WithdrawAsync(VoterState state)
     {
         await AskHelperAsync(new() { Step = SetupStep.SetupStartOrdinary });
-        await ConnectAsync(state);
+        await ConnectAsync();
         await Adapter.WithdrawAsync(state);
     }
 

@@ -78,7 +78,7 @@ internal sealed class ElectedPostgreSql(
             DurableFile.Write(MainFile, Encoding.Latin1.GetBytes(text), File.GetUnixFileMode(MainFile));
         }
 
-        await ConnectAsync(state);
+        await ConnectAsync();
         await Adapter.EnrollAsync(state);
         if (!files.IsInstalled)
         {
@@ -89,7 +89,7 @@ internal sealed class ElectedPostgreSql(
     public override async Task WithdrawAsync(VoterState state)
     {
         var files = new TermSettings(_folder);
-        await ConnectAsync(state);
+        await ConnectAsync();
         if (files.IsInstalled)
         {
             _server.Settings.Set(((PostgreSqlMember)Adapter).OrdinarySettings(state));
@@ -146,11 +146,11 @@ internal sealed class ElectedPostgreSql(
     }
 
     // This covers a start that bypasses the server's service, unless it follows the crash at once.
-    protected override void WhileDown(VoterState state)
+    protected override async Task WhileDownAsync(VoterState state)
     {
         if (state.IsEnrolled && !_isPrepared)
         {
-            PostgreSqlStart.Prepare(_options);
+            await PostgreSqlStart.PrepareAsync(_options);
             _isPrepared = true;
         }
     }

@@ -22,7 +22,7 @@ internal abstract class ElectedServer(
     // The agent may die between the kill of a seal and the start that follows.
     private readonly string _owedStart = Path.Combine(options.StateFolder, "owes-start");
     private (StoredLink? Link, IMemberServer Adapter)? _current;
-    private long? _outdatedTerm;
+
     private string? _problem;
     private Task _starting = Task.CompletedTask;
 
@@ -43,7 +43,7 @@ internal abstract class ElectedServer(
 
     public async Task<ServerLook> LookAsync(VoterState state)
     {
-        await ConnectAsync(state);
+        await ConnectAsync();
         if (desk.State.HalfBuiltBy is not null || IsSuspended)
         {
             return new(ServerRole.Down);
@@ -51,7 +51,7 @@ internal abstract class ElectedServer(
 
         if (ProcessId is null)
         {
-            WhileDown(state);
+            await WhileDownAsync(state);
             await (File.Exists(_owedStart) && state.IsEnrolled ? StartAsync() : Task.CompletedTask);
             return new(ServerRole.Down);
         }
@@ -71,7 +71,7 @@ internal abstract class ElectedServer(
         // The followers get a new password with the links of a new term.
         return look with
         {
-            NeedsRenewal = look.NeedsRenewal || _outdatedTerm == state.Acted,
+            NeedsRenewal = look.NeedsRenewal || file.Stored!.OutdatedTerm == state.Acted,
         };
     }
 
@@ -83,7 +83,7 @@ internal abstract class ElectedServer(
 
     public virtual async Task SealAsync()
     {
-        await ConnectAsync(file.Stored!.State);
+        await ConnectAsync();
         if (IsSuspended)
         {
             await KillAsync();
@@ -159,14 +159,13 @@ internal abstract class ElectedServer(
 
     protected abstract Task StartServerAsync();
 
-    protected virtual void WhileDown(VoterState state) { }
+    protected virtual Task WhileDownAsync(VoterState state) => Task.CompletedTask;
 
-    protected async Task ConnectAsync(VoterState state)
+    protected async Task ConnectAsync()
     {
         var stored = file.Stored!;
         if (_current is null || _current.Value.Link != stored.Link)
         {
-            _outdatedTerm = _current is null ? null : state.Acted;
             await DisposeAsync();
             var link = stored.Link ?? new("", "", new Dictionary<string, string>());
             _current = (stored.Link, await CreateAdapterAsync(stored.Member, link));

@@ -26,7 +26,7 @@ internal static class PostgreSqlStart
     }
 
     /// <summary>Does nothing without elections, or while the server runs.</summary>
-    public static void Prepare(AgentOptions options)
+    public static async Task PrepareAsync(AgentOptions options)
     {
         var (folder, data) = (FolderIn(options.StateFolder), options.Database.DataFolder);
         if (
@@ -38,7 +38,7 @@ internal static class PostgreSqlStart
             return;
         }
 
-        using var turn = TakeTurn(Path.Combine(folder, "start.lock"));
+        await using var turn = await TakeTurnAsync(Path.Combine(folder, "start.lock"));
 
         // Restored files may hold the role that the server had when they were copied.
         var settings = new ServerConfiguration(options.Database, options.StateFolder).Settings;
@@ -53,7 +53,7 @@ internal static class PostgreSqlStart
     }
 
     // The agent and the guard's unit may both prepare the same start.
-    private static FileStream TakeTurn(string path)
+    private static async Task<FileStream> TakeTurnAsync(string path)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -63,7 +63,7 @@ internal static class PostgreSqlStart
             }
             catch (IOException) when (attempt < LockAttempts)
             {
-                Thread.Sleep(LockPause);
+                await Task.Delay(LockPause, TimeProvider.System, CancellationToken.None);
             }
         }
     }

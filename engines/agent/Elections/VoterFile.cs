@@ -26,6 +26,9 @@ internal sealed record StoredLink(string User, string Password, IReadOnlyDiction
 internal sealed record StoredVoter(int Format, string Member, VoterState State, StoredLink? Link)
 {
     public const int CurrentFormat = 1;
+
+    /// <summary>The latest term whose links may have an earlier account than <see cref="Link"/>; null for none.</summary>
+    public long? OutdatedTerm { get; init; }
 }
 
 /// <summary>The agent's <c>voter.json</c>. An agent that no manager has asked to vote has none.</summary>

@@ -196,18 +196,20 @@ internal sealed class VoterHost(
             }
 
             file.Change(stored =>
-                stored is null
-                    ? new(
+                stored switch
+                {
+                    null => new(
                         StoredVoter.CurrentFormat,
                         ballot.Member,
                         new() { Id = random.GetHexString(16, lowercase: true) },
                         link
-                    )
-                    : stored with
+                    ),
+                    _ when link is null || stored.Link?.IsSameAs(link) == true => stored with
                     {
                         Member = ballot.Member,
-                        Link = link is null || stored.Link?.IsSameAs(link) == true ? stored.Link : link,
-                    }
+                    },
+                    _ => stored with { Member = ballot.Member, Link = link, OutdatedTerm = stored.State.Acted },
+                }
             );
         }
     }

@@ -94,7 +94,7 @@ internal sealed class PostgreSqlServer(AgentOptions options, DatabasePrograms pr
         CancellationToken cancellationToken
     )
     {
-        PostgreSqlStart.Prepare(options);
+        await PostgreSqlStart.PrepareAsync(options);
         if (await TryServiceManagerAsync(cancellationToken))
         {
             return;

@@ -126,9 +126,10 @@ public static class DecisionTable
             return true;
         }
 
-        // A silent candidate has had its time if no replica has joined it.
+        // A silent candidate has had its time if no replica has joined it. In a renewal, it may still commit.
         var isLate =
-            survey.Of(record.Primary) is null
+            !record.IsRenewal()
+            && survey.Of(record.Primary) is null
             && survey.Reports.Any(report => report.Promised == record.Term && report.PromiseAge > PlanningTime);
         return !record.Rules.CanCommit(record.Primary, name =>
             survey.Of(name) is not { } report || MayAcknowledge(report)

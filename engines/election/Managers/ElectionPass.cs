@@ -152,12 +152,16 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
     {
         var record = finish.Record;
         var stored = await AssignAsync(known.Reports, record, known);
-        if (record.Checked.All(voters => voters.HasMajority(stored.Reports)))
+        var isLed =
+            record.Checked.All(voters => voters.HasMajority(stored.Reports))
+            && await voterOf(record.Rules.Find(record.Primary)!).LeadAsync(record.Term) is not null;
+
+        // Until a renewal is led, the replicas that it has spared keep the primary's commits going.
+        if (isLed || !record.IsRenewal())
         {
-            await voterOf(record.Rules.Find(record.Primary)!).LeadAsync(record.Term);
+            await AssignAsync(look.Reports.Where(report => known.Of(report.Name) is null), record, known);
         }
 
-        await AssignAsync(look.Reports.Where(report => known.Of(report.Name) is null), record, known);
         return finish;
     }
 

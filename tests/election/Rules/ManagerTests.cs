@@ -74,6 +74,27 @@ public sealed class ManagerTests
         Assert.Equal(!isOvertaken, server.Changes.Contains("lead"));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_silent_agent_ends_a_term_that_nobody_has_joined_unless_that_only_renews(bool isRenewal)
+    {
+        var second = Record(term: 2, "db1") with { Base = isRenewal ? null : Base };
+        var survey = new Survey([
+            Sealed("db2", First, second) with
+            {
+                PromiseAge = TimeSpan.FromSeconds(3),
+            },
+            Sealed("db3", First) with
+            {
+                Activity = Activity.Following,
+            },
+        ]);
+
+        var decision = DecisionTable.Decide(survey, new(Three));
+
+        Assert.Equal(isRenewal, decision is Wait { Obstacle: Obstacle.PrimaryMayWork });
+        Assert.Equal(!isRenewal, decision is Elect);
+    }
+
     // An overtaken agent promises a later term between the look and the assignment.
     private sealed class Peer(Report report, bool isOvertaken) : IVoter
     {
