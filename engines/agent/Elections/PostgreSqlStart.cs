@@ -63,7 +63,9 @@ internal static class PostgreSqlStart
             }
             catch (IOException) when (attempt < LockAttempts)
             {
+#pragma warning disable RS0030 // Another process holds the lock, so only real time helps.
                 await Task.Delay(LockPause, TimeProvider.System, CancellationToken.None);
+#pragma warning restore RS0030
             }
         }
     }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
+using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Agent.Tests.Support;
 using Ham4Db.Election;
@@ -73,7 +74,7 @@ public sealed class VoterFileTests : IDisposable
             : JsonSerializer.Deserialize(answer.Report.Span, ElectionJson.Default.Report);
     }
 
-    private Configuration.AgentOptions OptionsForPostgreSql()
+    private AgentOptions OptionsForPostgreSql()
     {
         var options = RunningAgent.OptionsFor(_programs);
         return options with { Database = options.Database with { Engine = Engine.Postgresql } };

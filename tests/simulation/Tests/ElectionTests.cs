@@ -1,5 +1,6 @@
 using Ham4Db.Simulator.Commands;
 using Ham4Db.Simulator.Scenarios;
+using Xunit;
 
 namespace Ham4Db.Simulator.Tests;
 
