@@ -70,6 +70,7 @@ internal sealed class ElectedMySql(
             return !mayAdmit ? $"Its account '{server.User}' needs ALL PRIVILEGES WITH GRANT OPTION."
                 : !startsInert && helper is null
                     ? $"Its server needs these options in my.cnf: {string.Join(", ", MySqlMember.InertStart)}."
+                : helper is not null && !Database.MySql.IsMariaDb ? AgentInstallation.FindMissingGuard(isMySql: true)
                 : null;
         }
         catch (ActionFailedException exception)

@@ -3,6 +3,7 @@ using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Joining;
 using Ham4Db.Agent.Parsing;
 using Ham4Db.Agent.PostgreSql;
 using Ham4Db.Agent.Rebuilding;
@@ -44,7 +45,7 @@ internal sealed class ElectedPostgreSql(
             await using var connection = new NpgsqlConnection($"{LocalConnection()};Pooling=false;Timeout=3");
             await connection.OpenAsync(CancellationToken.None);
             return connection.PostgresParameters["is_superuser"] == "on"
-                ? null
+                ? AgentInstallation.FindMissingGuard(isMySql: false)
                 : $"Its account {connection.UserName} must be a superuser.";
         }
         catch (Exception exception) when (exception is NpgsqlException or IOException or UnauthorizedAccessException)

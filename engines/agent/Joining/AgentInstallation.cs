@@ -42,6 +42,15 @@ internal sealed class AgentInstallation(LocalServer server, string name, string 
 
     private string? OptionFolder => OptionFolders.Choose(server.Product);
 
+    /// <summary>What a host that joined with an earlier release must do before its agent can vote; null for nothing.</summary>
+    public static string? FindMissingGuard(bool isMySql)
+    {
+        var lacksGuard = isMySql
+            ? !File.Exists($"{Units}/{StopUnit}")
+            : File.Exists($"{Units}/{BootUnit}") && !File.Exists($"{Units}/{StartUnit}");
+        return lacksGuard ? "Run 'ham4db-agent refresh' on its host." : null;
+    }
+
     /// <returns>Null if there is none but the package's sample.</returns>
     public static async Task<JsonObject?> ReadConfigurationAsync()
     {

@@ -64,6 +64,22 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
     public Task<Survey> WithdrawAsync(IEnumerable<Member> members, long charter) =>
         AskAsync(members, member => voterOf(member).WithdrawAsync(charter));
 
+    /// <summary>Lets an agent leave that was removed from its cluster while it could not be told.</summary>
+    /// <param name="former">A server that the record does not name.</param>
+    /// <param name="record">The record of a term that has opened.</param>
+    public async Task DismissAsync(Member former, TermRecord record)
+    {
+        var voter = voterOf(former);
+        if (await voter.LookAsync() is { IsEnrolled: true } report)
+        {
+            await (
+                report.Charter == record.Charter.Number
+                    ? voter.AssignAsync(record, [], record.Term)
+                    : voter.WithdrawAsync(report.Charter)
+            );
+        }
+    }
+
     private static bool Lacks(Report report, TermRecord record, long settled) =>
         report.Settled < settled || report.Records.All(known => known.Term != record.Term);
 

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Planning;
+using Ham4Db.Core.Rebuilding;
 using Ham4Db.Election;
 using Ham4Db.Election.Managers;
 using Ham4Db.Functions.Changes;
@@ -124,6 +125,7 @@ public sealed class ElectionWatch(
             case Keep kept:
                 records.Follow(kept, _seen, client, cancellationToken);
                 NoteWait(ExplainClosed(kept));
+                await DismissNewcomersAsync(kept, state, topology);
                 return !kept.IsOpen && isYoung;
             case Ended:
                 records.End(client, cancellationToken);
@@ -210,6 +212,22 @@ public sealed class ElectionWatch(
         }
 
         return true;
+    }
+
+    // The managers attach a new replica, which an agent that still votes would undo.
+    private async Task DismissNewcomersAsync(Keep kept, ClusterState state, ClusterTopology topology)
+    {
+        var copied = state
+            .Rebuilds.Where(rebuild => rebuild.Phase == RebuildPhase.Copy)
+            .Select(rebuild => rebuild.Request.Instance);
+        foreach (
+            var key in copied.Where(key =>
+                _seen.Settled == kept.Record.Term && kept.Record.Rules.Find($"{key}") is null
+            )
+        )
+        {
+            await driver.CreatePass(topology).DismissAsync(new($"{key}", key.Host, key.Port), kept.Record);
+        }
     }
 
     // A primary that its operator has made read-only has had its replicas.
