@@ -95,7 +95,7 @@ public sealed partial class Voter
             (Duty.Lead, ServerRole.Leading or ServerRole.Open) => true,
             // A link that someone has started in a new process does not acknowledge.
             (Duty.Follow, ServerRole.Following) => _state.Process is null || IsSameProcess(look),
-            (Duty.Follow, _) => look.Route is not null && IsSameProcess(look),
+            (Duty.Follow, ServerRole.Inert or ServerRole.Restarted) => look.Route is not null && IsSameProcess(look),
             (Duty.None, ServerRole.Following) => _fetchingTerm == _state.Promised,
             (Duty.None or Duty.Stop, ServerRole.Inert or ServerRole.Forked) => true,
             _ => false,

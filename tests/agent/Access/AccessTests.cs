@@ -168,7 +168,7 @@ public sealed class AccessTests : IDisposable
                     {
                         OperationId = "1",
                         Action = Action.Stop,
-                        Reason = new string('x', 70_000),
+                        Reason = new string('x', 270_000),
                     },
                     StatusCode.ResourceExhausted,
                     ""

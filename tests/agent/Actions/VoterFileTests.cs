@@ -37,7 +37,7 @@ public sealed class VoterFileTests : IDisposable
     [InlineData("db1:5432", "{")]
     public async Task A_ballot_that_cannot_be_read_stores_nothing(string member, string request)
     {
-        await using var agent = await RunningAgent.StartAsync(RunningAgent.OptionsFor(_programs));
+        await using var agent = await RunningAgent.StartAsync(OptionsForPostgreSql());
         var ballot = new Ballot { Member = member, Request = ByteString.CopyFromUtf8(request) };
 
         var failure = await Assert.ThrowsAsync<RpcException>(() =>

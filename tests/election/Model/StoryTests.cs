@@ -54,9 +54,10 @@ public sealed class StoryTests
     public void Only_the_process_that_had_the_base_may_lead() => AssertNeeded(Flaw.LeadsAnotherProcess, run =>
         {
             var backup = run["db1"].Server.Log.UpTo(1);
+            var ended = run["db1"].File.Acted;
             run["db1"].IsCutOff = true;
-            Until(run, () => run.Hosts.Any(host => host.File is { Duty: Duty.Lead, Acted: 2 }));
-            var candidate = run.Hosts.Single(host => host.File.Acted == 2);
+            Until(run, () => run.Hosts.Any(host => host.File.Duty == Duty.Lead && host.File.Acted > ended));
+            var candidate = run.Hosts.Single(host => host.File.Acted > ended);
             candidate.Server.Replace(backup, key: 0);
             candidate.Server.Start();
         });

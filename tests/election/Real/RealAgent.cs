@@ -20,6 +20,14 @@ internal sealed class RealAgent(RealHost host) : IVoter
         }
     }
 
+    /// <summary>These servers are enrolled without a link, which would count as an operator's stop.</summary>
+    public async Task ForgetRouteAsync()
+    {
+        await StopAsync();
+        _file = _file with { Process = null, Route = ReplicaRoute.Direct };
+        Start();
+    }
+
     /// <summary>Ends it between two steps. Only the model interrupts a step.</summary>
     public async Task StopAsync()
     {

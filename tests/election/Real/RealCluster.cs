@@ -167,6 +167,7 @@ internal sealed class RealCluster : IAsyncDisposable
         });
         var first = Planner.First(Rules, Rules.Voters().First(), look, Guid.NewGuid());
         await Task.WhenAll(_agents.Select(agent => agent.Value.EnrollAsync(first, look.Of(agent.Key)!.Ticket)));
+        await Task.WhenAll(_agents.Values.Select(agent => agent.ForgetRouteAsync()));
         await BeginTermAsync(new(Rules));
         await AssertWholeAsync();
     }
