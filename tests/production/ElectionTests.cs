@@ -29,13 +29,17 @@ public sealed class ElectionTests(Supplies supplies)
             lab.RunAsync("db1", "systemctl restart ham4db-agent-stop")
         );
 
-        await lab.ControlAsync("cut", "db2");
-        await lab.ControlAsync("cut", "db3");
+        await shop.SurviveAsync("restart", () =>
+            lab.RunAsync("db1", "systemctl restart mysql; ! journalctl -u mysql | grep 9/KILL")
+        );
+
+        var primary = await shop.FindPrimaryAsync();
+        await Task.WhenAll(shop.Servers.Except([primary]).Select(replica => lab.ControlAsync("cut", replica)));
         var insert =
-            $"{lab.MySqlClient} -h 10.0.0.11 -u shop -p{shop.Password} shop -e 'INSERT INTO orders VALUES (1)'";
+            $"{lab.MySqlClient} -h 10.0.0.{Lab.Numbers[primary]} -u shop -p{shop.Password} shop -e 'INSERT INTO orders VALUES (1)'";
         var client = lab.ControlAsync("client", $"{insert} 2>&1 && echo confirmed || true");
-        await lab.UntilAsync("db1", "mysql -e 'SHOW PROCESSLIST' | grep 'semi-sync.*VALUES (1)'");
-        await lab.RunAsync("db1", "systemctl stop mysql");
+        await lab.UntilAsync(primary, "mysql -e 'SHOW PROCESSLIST' | grep 'Query.*VALUES (1)'");
+        await lab.RunAsync(primary, "systemctl stop mysql");
 
         Assert.DoesNotContain("confirmed", await client, StringComparison.Ordinal);
     }

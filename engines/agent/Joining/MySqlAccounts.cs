@@ -13,7 +13,7 @@ internal sealed class MySqlAccounts(bool isMariaDb, Version version, MySqlPasswo
     private const string MariaDbAgent =
         "RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR, REPLICA MONITOR, READ_ONLY ADMIN, REPLICATION SLAVE ADMIN, CONNECTION ADMIN";
     private const string MySqlAgent =
-        "RELOAD, REPLICATION CLIENT, BACKUP_ADMIN, SYSTEM_VARIABLES_ADMIN, REPLICATION_SLAVE_ADMIN";
+        "RELOAD, REPLICATION CLIENT, BACKUP_ADMIN, SYSTEM_VARIABLES_ADMIN, REPLICATION_SLAVE_ADMIN, CONNECTION_ADMIN";
 
     /// <summary>The replication account is last, because managers take it as the sign that all have arrived.</summary>
     public IEnumerable<string> Add(SetupRequest request)

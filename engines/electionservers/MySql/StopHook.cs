@@ -1,4 +1,5 @@
 using System.Data.Common;
+using MySqlConnector;
 
 namespace Ham4Db.ElectionServers.MySql;
 
@@ -21,6 +22,12 @@ public static class StopHook
                 await session.ExecuteAsync("SET GLOBAL offline_mode = ON");
             }
 
+            return true;
+        }
+        catch (MySqlException e)
+            when (e.ErrorCode is MySqlErrorCode.SpecifiedAccessDeniedError or MySqlErrorCode.AccessDenied)
+        {
+            // An account from an earlier release must not turn every orderly stop into a crash.
             return true;
         }
         catch (Exception e) when (e is DbException or IOException)

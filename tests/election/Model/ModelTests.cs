@@ -6,13 +6,6 @@ namespace Ham4Db.Election.Tests.Model;
 /// </summary>
 public sealed class ModelTests(ITestOutputHelper output)
 {
-    // Its primary is silent, both other voters have diverged, and only a member without a vote has the best log.
-    // Writes wait, because a candidate is never rebuilt.
-    private const int KnownFailure = 20_991;
-
-    [Fact]
-    public void The_known_failure_still_fails() => Assert.Equal("no progress", Play(KnownFailure).Judge.Violation);
-
     [Fact]
     public void No_commit_is_lost_and_writes_return()
     {
@@ -22,7 +15,7 @@ public sealed class ModelTests(ITestOutputHelper output)
             : (1, LongMatrix.IsWanted ? 50_000 : 2000);
         var (terms, renewals, commits, rebuilds, demands) = (0L, 0L, 0L, 0L, 0L);
         List<(int Seed, string Violation)> failed = [];
-        foreach (var seed in Enumerable.Range(first, count).Where(seed => seed != KnownFailure))
+        foreach (var seed in Enumerable.Range(first, count))
         {
             var run = Play(seed);
             terms += run.Judge.TermsOpened;

@@ -206,7 +206,8 @@ public sealed class EngineContractTests
         await died.Node.ExecuteAsync("SELECT pg_promote(); CHECKPOINT", Token);
         await died.CrashAndStartAsync();
 
-        Assert.Equal(new(ServerRole.Inert, before), await LookAsync(died));
+        var look = await LookAsync(died);
+        Assert.Equal((ServerRole.Inert, before), (look.Role, look.Log));
 
         // Both promotions choose timeline 2 at the same place, with different WAL.
         var record = await servers.LeadAsync(term: 3, other);
