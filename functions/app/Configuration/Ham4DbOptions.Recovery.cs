@@ -21,6 +21,9 @@ public sealed partial record Ham4DbOptions
     /// </summary>
     public IReadOnlyList<string> IgnoreOtherManagerClusterFilters { get; init; } = [];
 
+    /// <summary>Protected clusters whose agents elect the primary. This is a preview.</summary>
+    public IReadOnlyList<string> ElectionClusterFilters { get; init; } = [];
+
     /// <summary>
     /// <c>none</c> ignores loss, and <c>prefer</c> minimizes it. <c>require</c> refuses a known loss, and waits for an
     /// operator if replication was asynchronous or an acknowledger is unreachable.
@@ -135,9 +138,6 @@ public sealed partial record Ham4DbOptions
 
     /// <summary>Makes a read-only primary writable, unless another instance may be writable.</summary>
     public bool RecoverNonWriteableMaster { get; init; }
-
-    /// <summary>The protected clusters whose agents elect the primary.</summary>
-    public IReadOnlyList<string> ElectionClusterFilters { get; init; } = [];
 
     /// <summary>Only the other co-primary may replace a dead one.</summary>
     public bool CoMasterRecoveryMustPromoteOtherCoMaster { get; init; } = true;
