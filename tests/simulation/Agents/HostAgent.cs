@@ -78,7 +78,11 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
 
     protected override void Launch(SimProcess process)
     {
-        var service = new ServiceProcess(World, process, services => Register(services, process));
+        // Without elections, that loop only waits, and starting it would shift the timing of every kept round.
+        var service = new ServiceProcess(World, process, services => Register(services, process))
+        {
+            Omits = hosted => hosted is VoterHost && !site.Setup.HoldsElections,
+        };
         _service = service;
         process.Start(() => RunAsync(service));
     }

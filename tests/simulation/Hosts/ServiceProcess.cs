@@ -39,9 +39,12 @@ internal sealed class ServiceProcess : IHostApplicationLifetime, IDisposable
 
     private IEnumerable<IHostedLifecycleService> Phased => _hosted.OfType<IHostedLifecycleService>();
 
+    /// <summary>Chooses the hosted services that are never started.</summary>
+    public Func<IHostedService, bool> Omits { get; init; } = _ => false;
+
     public async Task StartAsync()
     {
-        _hosted = [.. Services.GetServices<IHostedService>()];
+        _hosted = [.. Services.GetServices<IHostedService>().Where(service => !Omits(service))];
         await ForEachAsync(Phased, service => service.StartingAsync(CancellationToken.None));
         await ForEachAsync(_hosted, service => service.StartAsync(CancellationToken.None));
         IsServing = true;
