@@ -29,7 +29,7 @@ public sealed class ElectionGate(
     public RecoveryRequest? Failure { get; private set; }
 
     /// <summary>Judges the primary of the agents' newest record on the latest probes.</summary>
-    /// <returns>Why a primary that has failed keeps its role for now; null otherwise.</returns>
+    /// <returns>Why a primary that has failed still keeps its role; null otherwise.</returns>
     public BlockedRecovery? Judge(TermRecord? newest, ClusterTopology topology, IReadOnlyList<Finding> findings)
     {
         Failure = null;
