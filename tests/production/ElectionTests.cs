@@ -5,11 +5,8 @@ public sealed class ElectionTests(Supplies supplies)
 {
     private const string Elects = "ham4db status shop | grep 'The agents elect the primary'";
 
-    [Fact]
-    public Task PostgreSQL_holds_elections_and_ends_them() => HoldAndEndAsync("postgresql");
-
-    [Theory, LongData("mariadb"), LongData("mysql")]
-    public async Task MariaDB_and_MySQL_hold_elections_and_end_them(string engine)
+    [Theory, InlineData("mariadb"), LongData("mysql"), LongData("postgresql")]
+    public async Task Cluster_holds_elections_and_ends_them(string engine)
     {
         await (engine == "mysql" ? supplies.AddMySqlAsync() : Task.CompletedTask);
         await HoldAndEndAsync(engine);
