@@ -267,20 +267,6 @@ public sealed class AgentClient(AgentClientOptions options) : IDisposable
             cancellationToken
         );
 
-    /// <summary>Takes a step with the timer that ends a switchover's write stop.</summary>
-    public Task<WriteStopTicket> TimeWriteStopAsync(
-        AgentAddress agent,
-        WriteStopRequest request,
-        TimeSpan timeout,
-        CancellationToken cancellationToken
-    ) =>
-        CallAsync(
-            agent,
-            timeout,
-            (client, call) => client.TimeWriteStopAsync(request, cancellationToken: call).ResponseAsync,
-            cancellationToken
-        );
-
     /// <summary>Takes one step of the setup on a joined host.</summary>
     public Task<SetupAnswer> SetUpAsync(
         AgentAddress agent,

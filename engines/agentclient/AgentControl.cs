@@ -18,9 +18,6 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
     private static readonly TimeSpan BuildTime = TimeSpan.FromHours(24);
 
     /// <inheritdoc/>
-    public IWriteStopTimer WriteStopTimer { get; } = new AgentWriteStopTimer(client, directory);
-
-    /// <inheritdoc/>
     public async Task RunAsync(
         InstanceKey key,
         InstanceCommand command,

@@ -200,8 +200,7 @@ inline maySwitchOver(p) {
  * and at least half of its replicas follow it. No other server may be a writer.
  *
  * A detached manager needs all replicas. Half of them is enough only to overlap with the gate's majority, and the
- * manager cannot know which replicas have left the gate's count since it lost the store. In a protected cluster
- * it can do without one, because that one cannot commit alone.
+ * manager cannot know which replicas have left the gate's count since it lost the store.
  */
 inline mayReopen(p) {
     allowed = HAS(SEEN, p) && source[p] == NONE && (SEEN & writable & OTHERS(p)) == 0;
@@ -211,7 +210,7 @@ inline mayReopen(p) {
     :: else ->
         allowed = allowed && !HAS(writable | VIEW.demoted, p);
         allowed = allowed && (!reopen_needs_half || 2 * SIZE(followers) >= SIZE(OTHERS(p)));
-        allowed = allowed && (!detached_reopen_needs_all || !IS_DETACHED(me) || protected || followers == OTHERS(p))
+        allowed = allowed && (!detached_reopen_needs_all || !IS_DETACHED(me) || followers == OTHERS(p))
     fi
 }
 
@@ -575,21 +574,17 @@ end:
 #define SETTING(name, preset) c_code { name = getenv(#name) ? atoi(getenv(#name)) : preset; };
 
 #include "lease.pml"
-#include "doubt.pml"
-#include "writestop.pml"
 
 init {
     atomic {
 #include "switches.pml"
-        policy_require = policy_require || protected;
-        synchronous = synchronous || protected;
-        leased = leased || protected;
+        policy_require = policy_require || strict;
+        synchronous = synchronous || strict;
+        leased = leased || strict;
         faultsLeft = faults;
         recoveriesLeft = recoveries;
         if
         :: agents -> run Lease()
-        :: doubt -> run Doubt()
-        :: write_stop -> run WriteStop()
         :: else -> run Manager(0); run Manager(1); run Environment()
         fi
     }

@@ -50,27 +50,8 @@ SETTING(both_know, 0)                /* Both managers have the shared store. */
 SETTING(replica_restarts, 0)         /* After the promotion, a replica restarts before it is repointed. */
 SETTING(reach_resume, 0)             /* Goal: a suspended primary resumes. */
 
-/* The agent's timer in a write stop (writestop.pml) */
-SAFEGUARD(expiry_refuses_cancel)     /* An expired timer cannot be canceled. */
-SAFEGUARD(timer_knows_own_tickets)   /* An agent refuses the tickets of its previous process. */
-SAFEGUARD(ticket_starts_once)        /* A ticket starts the timer only once. */
-SETTING(write_stop, 0)               /* Checks that instead of the rest of the protocol. */
-SETTING(reach_agent_undo, 0)         /* Goal: the agent ends a write stop. */
-
-/* An interrupted promotion (doubt.pml) */
-SAFEGUARD(grant_restores_durability) /* Whoever makes a server writable first makes its commits wait. */
-SAFEGUARD(doubt_keeps_replicas_off)  /* While a promotion is in doubt, no replica returns to the old primary. */
-SAFEGUARD(complete_without_source)   /* A candidate that has lost its source is promoted, and not undone. */
-SAFEGUARD(undo_begins_term)          /* An undo stores a new term before it reopens the old primary. */
-SAFEGUARD(starved_needs_no_move)     /* The timeline rules out a commit only if no move to the candidate was begun. */
-SAFEGUARD(cut_off_needs_no_restart)  /* A replica that has restarted proves nothing about a silent candidate. */
-SAFEGUARD(cut_off_takes_lock)        /* The undo locks each replica before it takes it from a silent candidate. */
-SETTING(doubt, 0)                    /* Checks that instead of the rest of the protocol. */
-SETTING(reach_resumed, 0)            /* Goal: a promotion that was given up is resumed. */
-SETTING(reach_starved_undo, 0)       /* Goal: the old primary gets its role back while the candidate is down. */
-
 /* The cluster */
-SETTING(protected, 0)                /* Turns the next three on. */
+SETTING(strict, 0)                   /* Turns the next three on. */
 SETTING(leased, 0)                   /* The primary's agent holds a write lease. */
 SETTING(policy_require, 0)           /* The data loss policy is `require`. */
 SETTING(synchronous, 0)              /* A commit waits for one replica, without a timeout. */

@@ -1,19 +1,20 @@
 namespace Ham4Db.Production.Tests;
 
-/// <summary>A protected cluster is handed to its agents' elections, and taken back, under writes.</summary>
+/// <summary>A cluster's agents hold elections for as long as it meets the conditions of protection.</summary>
 public sealed class ElectionTests(Supplies supplies)
 {
     private const string Elects = "ham4db status shop | grep 'The agents elect the primary'";
+    private const string HasCeased = "journalctl -u ham4db-agent | grep 'ceases to take part'";
 
-    [Theory, InlineData("mariadb"), LongData("mysql"), LongData("postgresql")]
+    [Theory, LongData("mariadb"), LongData("mysql"), LongData("postgresql")]
     public async Task Cluster_holds_elections_and_ends_them(string engine)
     {
         await (engine == "mysql" ? supplies.AddMySqlAsync() : Task.CompletedTask);
         await HoldAndEndAsync(engine);
     }
 
-    [Theory, LongData(false), LongData(true)]
-    public async Task MySQL_confirms_no_waiting_commit_when_it_is_stopped(bool holdsElections)
+    [LongFact]
+    public async Task MySQL_confirms_no_waiting_commit_when_it_is_stopped()
     {
         await supplies.AddMySqlAsync();
         await using var lab = new Lab(supplies, "mysql");
@@ -21,7 +22,6 @@ public sealed class ElectionTests(Supplies supplies)
         await lab.AddAsync(["m1", .. shop.Servers]);
         await shop.FollowManualAsync(skips: "ham4db storage share shop");
         await shop.StartWritingAsync("10.0.0.11", "10.0.0.12", "10.0.0.13");
-        await (holdsElections ? BeginAsync(lab) : Task.CompletedTask);
         await shop.SurviveAsync("stop of the guard alone", () =>
             lab.RunAsync("db1", "systemctl restart ham4db-agent-stop")
         );
@@ -41,15 +41,6 @@ public sealed class ElectionTests(Supplies supplies)
         Assert.DoesNotContain("confirmed", await client, StringComparison.Ordinal);
     }
 
-    private static async Task BeginAsync(Lab lab)
-    {
-        await lab.RunAsync(
-            "m1",
-            """sed -i '0,/^{/s||{ "ElectionClusterFilters": ["*"],|' /etc/ham4db/ham4db.conf.json; ham4db configuration reload"""
-        );
-        await lab.UntilAsync("m1", $"{Elects} | grep -v 'term 0'");
-    }
-
     private async Task HoldAndEndAsync(string engine)
     {
         await using var lab = new Lab(supplies, engine);
@@ -58,22 +49,19 @@ public sealed class ElectionTests(Supplies supplies)
         await shop.FollowManualAsync(skips: "ham4db storage share shop");
         await shop.StartWritingAsync();
 
-        await shop.SurviveAsync("beginning", () => BeginAsync(lab));
+        await lab.RunAsync("m1", Elects);
         await shop.SurviveAsync("switchover", () => shop.RunAsync("m1", $"ham4db switchover shop --to db2:{lab.Port}"));
         await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
         await lab.RunAsync(await shop.FindPrimaryAsync(), "journalctl -u ham4db-agent | grep 'duty is Lead'");
         await shop.SurviveAsync("power failure of both replicas", () => ProductionTests.FailReplicasAsync(lab, shop));
 
-        await shop.SurviveAsync("end", async () =>
+        await shop.SurviveAsync("power failure without elections", async () =>
         {
-            await lab.RunAsync(
-                "m1",
-                """sed -i 's|"ElectionClusterFilters": ....., *||' /etc/ham4db/ham4db.conf.json; ham4db configuration reload"""
-            );
-            await lab.UntilAsync("m1", $"! {Elects}");
+            await lab.RunAsync("m1", "ham4db desired shop --when-too-few degrade");
+            await Task.WhenAll(shop.Servers.Select(server => lab.UntilAsync(server, HasCeased)));
+            await ProductionTests.FailPrimaryAsync(lab, shop, "off", "on");
+            await lab.RunAsync("m1", "ham4db desired shop --when-too-few block");
         });
-        await shop.SurviveAsync("power failure without elections", () =>
-            ProductionTests.FailPrimaryAsync(lab, shop, "off", "on")
-        );
+        await lab.RunAsync("m1", Elects);
     }
 }

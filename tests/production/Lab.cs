@@ -10,10 +10,6 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
     /// <summary>On a host, this gives the major version of its PostgreSQL.</summary>
     public const string PostgreSqlVersion = "$(ls /usr/lib/postgresql)";
 
-    private const string ChooseElections = """
-        printf '[Service]\nEnvironment=Ham4Db__ElectionClusterFilters=*\n' | install -D -m 644 /dev/stdin /etc/systemd/system/ham4db.service.d/elections.conf
-        """;
-
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
 
     private readonly List<string> _hosts = [];
@@ -153,11 +149,6 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
             host,
             $"cat >/etc/nftables.conf <<'END'\n{Manual.FirewallOf(host)}\nEND\nsystemctl enable --quiet --now nftables"
         );
-        if (!IsServer(host) && Environment.GetEnvironmentVariable("HAM4DB_ELECTIONS") == "1")
-        {
-            await RunAsync(host, ChooseElections);
-        }
-
         await InstallAsync(host, packages);
     }
 

@@ -284,6 +284,7 @@ public sealed class ProductionTests(Supplies supplies)
         shop.Servers.Remove("db1");
         await lab.RunAsync("db1", "systemctl reload nftables");
         await lab.UntilAsync("db1", "journalctl -b -u ham4db-agent | grep 'db1 was removed'");
+        await lab.UntilAsync("db1", "journalctl -b -u ham4db-agent | grep 'ceases to take part'");
         Assert.Contains(
             "needs a new token",
             await lab.RefusedAsync("db1", shop.WithTokens("ham4db-agent join m1:3000 --token TOKEN")),

@@ -1,6 +1,7 @@
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Protection;
+using Ham4Db.Functions.Records;
 using Ham4Db.Web.Tests.Support;
 using Microsoft.Playwright;
 
@@ -9,6 +10,19 @@ namespace Ham4Db.Web.Tests;
 /// <summary>The pages say whether a cluster is protected, and what it lacks.</summary>
 public sealed class ProtectionTests(Chromium chromium)
 {
+    private static readonly StoredElection Begun = StoredElection.Of(
+        new()
+        {
+            Term = 0,
+            Primary = "",
+            Rules = new(Revision: 1, []),
+            Ids = new Dictionary<string, string>(),
+        }
+    ) with
+    {
+        Number = 2,
+    };
+
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -45,12 +59,11 @@ public sealed class ProtectionTests(Chromium chromium)
 
         await StoreAsync(fleet, setups);
         var primary = members.Single(member => !member.Snapshot.IsReplica).Key;
-        await fleet.DecideAsync("shop", state =>
-            state with
-            {
-                Term = new(primary, DateTimeOffset.UtcNow) { IsProtected = true },
-            }
-        );
+        await fleet.DecideAsync("shop", state => state with { Term = new(primary, DateTimeOffset.UtcNow)
+                {
+                    IsProtected = true,
+                    Election = Begun,
+                } });
         await visit.OpenAsync("clusters/shop");
         await Assertions.Expect(visit.Text("Protected", exact: true)).ToBeVisibleAsync();
         await visit.PictureAsync("protection-protected");

@@ -192,6 +192,7 @@ internal sealed class DemoCluster : IAsyncDisposable
             await server.ExecuteAsync($"GRANT SELECT ON mysql.* TO {topology.ManagerUser}");
         }
 
+        await ProtectedSettings.AllowVotingAsync(server);
         return await MySqlAgent.StartWithTokenAsync(server, [.. managers], token);
     }
 

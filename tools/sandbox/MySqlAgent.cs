@@ -42,7 +42,7 @@ public sealed class MySqlAgent : IAsyncDisposable
     /// <summary>The same, for managers that require a token.</summary>
     public static async Task<MySqlAgent> StartWithTokenAsync(DatabaseServer server, Uri[] managers, string token)
     {
-        await CreateAccountAsync(server);
+        await CreateAccountAsync(server, PrivilegesOn(server.Flavor));
         return await StartAsync(server, managers, settings => settings["Server"]!["Token"] = token);
     }
 
@@ -100,13 +100,15 @@ public sealed class MySqlAgent : IAsyncDisposable
     }
 
     // These are the privileges that docs/rebuild.md lists.
-    private static async Task CreateAccountAsync(DatabaseServer server)
-    {
-        var privileges = server.Flavor.IsMariaDb
+    private static string PrivilegesOn(ServerFlavor flavor) =>
+        flavor.IsMariaDb
             ? "RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR, REPLICA MONITOR, READ_ONLY ADMIN, REPLICATION SLAVE ADMIN, CONNECTION ADMIN"
             : "RELOAD, REPLICATION CLIENT, BACKUP_ADMIN, SYSTEM_VARIABLES_ADMIN, REPLICATION_SLAVE_ADMIN";
+
+    internal static async Task CreateAccountAsync(DatabaseServer server, string privileges, string option = "")
+    {
         var create =
-            $"SET sql_log_bin = 0; CREATE USER {User} IDENTIFIED BY '{Password}'; GRANT {privileges} ON *.* TO {User}";
+            $"SET sql_log_bin = 0; CREATE USER IF NOT EXISTS {User} IDENTIFIED BY '{Password}'; GRANT {privileges} ON *.* TO {User}{option}";
         await server.ExecuteAsync(
             server.Flavor.IsMariaDb
                 ? create

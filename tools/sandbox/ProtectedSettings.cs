@@ -1,3 +1,5 @@
+using Ham4Db.Topologies.PostgreSql;
+
 namespace Ham4Db.Topologies;
 
 /// <summary>What the servers of a topology need beyond their usual settings to be a protected cluster.</summary>
@@ -14,6 +16,25 @@ public static class ProtectedSettings
         $"loose-rpl-semi-sync-master-timeout={uint.MaxValue}",
         $"loose-rpl-semi-sync-source-timeout={uint.MaxValue}",
     ];
+
+    private static readonly IReadOnlyList<string> InertStart =
+    [
+        "loose-skip-slave-start",
+        "loose-skip-replica-start",
+        "loose-rpl-semi-sync-slave-enabled=OFF",
+        "loose-rpl-semi-sync-replica-enabled=OFF",
+    ];
+
+    /// <summary>Makes a running server start inert from now on, and gives its agent the privileges for elections.</summary>
+    public static async Task AllowVotingAsync(DatabaseServer server)
+    {
+        await server.AddSettingsAsync(InertStart);
+        await MySqlAgent.CreateAccountAsync(server, "ALL", " WITH GRANT OPTION");
+    }
+
+    /// <summary>Gives the agents of a running cluster the privileges for elections.</summary>
+    public static Task AllowVotingAsync(PostgreSqlTopology topology) =>
+        topology.Primary.ExecuteAsync($"ALTER ROLE {PostgreSqlAccounts.ManagerUser} SUPERUSER", CancellationToken.None);
 
     /// <summary>The value of <see cref="TopologyOptions.ExtraSettings"/>.</summary>
     public static Dictionary<int, IReadOnlyList<string>> Of(ServerFlavor flavor, TopologyLayout layout) =>

@@ -87,6 +87,8 @@ internal sealed class ActionRunner(
         }
     }
 
+    private static ActRequest WithoutRewind(ActRequest request) => new(request) { BuildMode = BuildMode.BuildFull };
+
     private static bool ChangesRole(Action action) =>
         action
             is Action.Fence
@@ -183,7 +185,9 @@ internal sealed class ActionRunner(
             var work = Task.Run(
                 () =>
                     request.Action is Action.Install or Action.Build
-                        ? votes.ReplaceDataAsync(() => DoAsync(request, stop.Token))
+                        ? votes.ReplaceDataAsync(mayRewind =>
+                            DoAsync(mayRewind ? request : WithoutRewind(request), stop.Token)
+                        )
                         : DoAsync(request, stop.Token),
                 stop.Token
             );

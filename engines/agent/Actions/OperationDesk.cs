@@ -15,6 +15,9 @@ namespace Ham4Db.Agent.Actions;
 /// </summary>
 internal sealed class OperationDesk
 {
+    /// <summary>The reason with which earlier releases fenced a restored primary. Their stored state has this text.</summary>
+    public const string RestoredReason = "its data was restored from a backup";
+
     private readonly Lock _lock = new();
     private readonly StateStore _store;
     private readonly TimeProvider _time;
@@ -299,7 +302,7 @@ internal sealed class OperationDesk
         lock (_lock)
         {
             // The fence of a failover must not hide that the data was restored.
-            var hidesRestore = reason is not null && _state.FenceReason == RestoreGuard.Reason;
+            var hidesRestore = reason is not null && _state.FenceReason == RestoredReason;
             if (_state.FenceReason != reason && !hidesRestore)
             {
                 Save(_state with { FenceReason = reason }, isUrgent: true);

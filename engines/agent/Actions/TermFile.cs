@@ -18,15 +18,6 @@ internal sealed class TermFile(StateStore store)
         }
     }
 
-    /// <summary>Whether the cluster has been protected, because only then does it store its term here.</summary>
-    public bool Exists()
-    {
-        lock (_lock)
-        {
-            return TryLoad() is { Content.Length: > 0 };
-        }
-    }
-
     /// <summary>Reads the term, or stores a newer one.</summary>
     /// <exception cref="RpcException">The file cannot be read or written.</exception>
     public KeptTerm Keep(KeptTerm offered)

@@ -26,7 +26,7 @@ internal sealed class ElectedPostgreSql(
 {
     private readonly AgentOptions _options = options;
     private readonly PostgreSqlServer _server = new(options, programs);
-    private readonly string _folder = PostgreSqlStart.FolderIn(options.StateFolder);
+    private readonly string _folder = PostgreSqlStart.FolderOf(options);
     private bool _isPrepared;
 
     private DatabaseOptions Database => _options.Database;
@@ -58,6 +58,7 @@ internal sealed class ElectedPostgreSql(
     {
         var files = new TermSettings(_folder);
         Folders.CreatePrivate(_folder);
+        DurableFile.GiveDirectory(_folder, ownerOf: Database.DataFolder);
         if (!files.IsInstalled)
         {
             DurableFile.Write(

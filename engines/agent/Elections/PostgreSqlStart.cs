@@ -11,6 +11,15 @@ internal static class PostgreSqlStart
     private const int LockAttempts = 500;
     private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>The directory with the server's role. The server cannot enter the private directory of an agent that runs as root.</summary>
+    public static string FolderOf(AgentOptions options)
+    {
+        var beside = $"{Path.TrimEndingDirectorySeparator(options.StateFolder)}-role";
+        var isRoots = options.HostFolder.Length == 0 && (Environment.IsPrivilegedProcess || Directory.Exists(beside));
+        return isRoots ? beside : FolderIn(options.StateFolder);
+    }
+
+    /// <summary>The same on a joined host.</summary>
     public static string FolderIn(string stateFolder) => Path.Combine(stateFolder, "role");
 
     /// <summary>The link that the server had before its agent took it over, as lines of postgresql.conf.</summary>
@@ -19,7 +28,7 @@ internal static class PostgreSqlStart
     /// <summary>The settings of that link; null without elections.</summary>
     public static IReadOnlyDictionary<string, string>? FindOrdinaryLink(AgentOptions options)
     {
-        var folder = FolderIn(options.StateFolder);
+        var folder = FolderOf(options);
         return new TermSettings(folder).IsInstalled
             ? new SettingFiles(folder, OrdinaryFileIn(folder)).ReadMain()
             : null;
@@ -28,7 +37,7 @@ internal static class PostgreSqlStart
     /// <summary>Does nothing without elections, or while the server runs.</summary>
     public static async Task PrepareAsync(AgentOptions options)
     {
-        var (folder, data) = (FolderIn(options.StateFolder), options.Database.DataFolder);
+        var (folder, data) = (FolderOf(options), options.Database.DataFolder);
         if (
             !new TermSettings(folder).IsInstalled
             || Postmaster.Read(data).Process.Alive

@@ -80,12 +80,13 @@ internal sealed class VoterHost(
     }
 
     /// <summary>Runs an action that replaces the server's data, unless the cluster needs that data.</summary>
+    /// <param name="replace">The action. It is told whether a rewind is safe.</param>
     /// <exception cref="ActionFailedException">It does.</exception>
-    public async Task ReplaceDataAsync(Func<Task> replace)
+    public async Task ReplaceDataAsync(Func<bool, Task> replace)
     {
         if (FindVoter() is not { } voter)
         {
-            await replace();
+            await replace(true);
         }
         else if (!await voter.TryReplaceDataAsync(ReplaceAsync))
         {
@@ -94,15 +95,30 @@ internal sealed class VoterHost(
 
         Wake();
 
-        async Task ReplaceAsync()
+        async Task ReplaceAsync(bool mayRewind)
         {
-            await replace();
+            await replace(mayRewind);
             server!.ForgetData();
         }
     }
 
     /// <summary>Gives the server back to its operator if the cluster is paused.</summary>
     public Task LeaveIfPausedAsync() => FindVoter() is { } voter ? LeaveIfPausedAsync(voter) : Task.CompletedTask;
+
+    /// <summary>Gives the server back to its operator, because its host no longer belongs to the cluster.</summary>
+    public async Task ResignAsync()
+    {
+        try
+        {
+            await (FindVoter()?.ResignAsync() ?? Task.CompletedTask);
+            Wake();
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            // The next heartbeat repeats this.
+            Report(exception.Message);
+        }
+    }
 
     public override void Dispose()
     {

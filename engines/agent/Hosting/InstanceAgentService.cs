@@ -25,7 +25,6 @@ internal sealed class InstanceAgentService(
     PauseFile pause,
     VoterHost votes,
     DrillFaults drills,
-    WriteStopTimer writeStop,
     IDatabase database,
     ServerProof proof,
     SourceReport source,
@@ -117,7 +116,6 @@ internal sealed class InstanceAgentService(
     {
         EnsureRightServer();
         var caller = context.GetHttpContext().Features.Get<Caller>()?.Name ?? "";
-        writeStop.EnsureTimely(request);
         return runner.ActAsync(request, caller, context.CancellationToken);
     }
 
@@ -131,12 +129,6 @@ internal sealed class InstanceAgentService(
 
         await drills.StrikeAsync(request, context.CancellationToken);
         return new();
-    }
-
-    public override Task<WriteStopTicket> TimeWriteStop(WriteStopRequest request, ServerCallContext context)
-    {
-        EnsureRightServer();
-        return Task.FromResult(writeStop.Apply(request));
     }
 
     public override Task<Operation> GetOperation(OperationRequest request, ServerCallContext context) =>

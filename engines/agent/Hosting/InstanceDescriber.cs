@@ -53,7 +53,7 @@ internal sealed class InstanceDescriber(
         instance.CanDemote = database.CanDemote;
         instance.Fenced |= state.FenceReason is not null;
         instance.FenceReason = state.FenceReason ?? instance.FenceReason;
-        instance.Restored = state.FenceReason == RestoreGuard.Reason;
+        instance.Restored = state.FenceReason == OperationDesk.RestoredReason;
         instance.HalfBuilt = state.HalfBuiltBy is not null;
         instance.RunningOperation = desk.RunningId;
         instance.SelfFencingMs = (uint)FencingDecision.Bound(options.Fencing, lease.State).TotalMilliseconds;

@@ -151,16 +151,6 @@ internal static partial class Log
     [LoggerMessage(72, LogLevel.Error, "The watchdog {Device} may not fence this host in time: {Message}")]
     public static partial void WatchdogFailed(ILogger logger, string device, string message);
 
-    [LoggerMessage(
-        92,
-        LogLevel.Warning,
-        "The manager did not finish switchover {Order} in time, so the server accepts writes again."
-    )]
-    public static partial void WriteStopEnded(ILogger logger, string order);
-
-    [LoggerMessage(93, LogLevel.Warning, "The write stop of switchover {Order} is left to a manager: {Message}")]
-    public static partial void WriteStopNotEnded(ILogger logger, string order, string message);
-
     [LoggerMessage(95, LogLevel.Information, "{Folder} was acknowledged, and has now been deleted.")]
     public static partial void KeptDataDeleted(ILogger logger, string folder);
 
@@ -169,13 +159,6 @@ internal static partial class Log
 
     [LoggerMessage(96, LogLevel.Warning, "Old files were not deleted: {Message}")]
     public static partial void UpkeepFailed(ILogger logger, string message);
-
-    [LoggerMessage(
-        94,
-        LogLevel.Error,
-        "The primary (process {Pid}) started from a backup, and was stopped to protect its standbys. It stays fenced until it rejoins as a standby, or until you run 'ham4db set-writeable'."
-    )]
-    public static partial void RestoreStopped(ILogger logger, int pid);
 
     [LoggerMessage(110, LogLevel.Information, "The agent {Change} to take part in its cluster's elections.")]
     public static partial void Enrollment(ILogger logger, string change);

@@ -40,6 +40,16 @@ internal static partial class DurableFile
         SyncDirectory(Path.GetDirectoryName(path)!);
     }
 
+    /// <summary>Gives a directory that root has created to the owner of another.</summary>
+    public static void GiveDirectory(string folder, string ownerOf)
+    {
+        if (Environment.IsPrivilegedProcess)
+        {
+            using var directory = new SafeFileHandle(Open(folder, ReadOnlyCloseOnExec), ownsHandle: true);
+            GiveToOwnerOf(Path.GetFullPath(ownerOf), directory);
+        }
+    }
+
     /// <summary>Makes the names in a directory survive a power failure.</summary>
     public static void SyncDirectory(string folder)
     {

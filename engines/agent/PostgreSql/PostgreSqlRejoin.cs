@@ -3,6 +3,7 @@ using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Agent.Rebuilding;
+using Ham4Db.ElectionServers.PostgreSql;
 
 namespace Ham4Db.Agent.PostgreSql;
 
@@ -100,7 +101,8 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
             progress.FolderIsWhole();
             _kept.Forget();
             progress.Say("starting as a standby");
-            await StartAsync(request, start, progress, cancellationToken);
+            var starting = StartAsync(request, start, progress, cancellationToken);
+            await (underElections is null ? starting : FeedAsync(starting, source, connection, cancellationToken));
             if (request.Rebuild is { FromBackup: true })
             {
                 await WaitForLoginAsync(progress, cancellationToken);
@@ -252,6 +254,50 @@ internal sealed class PostgreSqlRejoin(AgentOptions options, DatabasePrograms pr
         )
         {
             progress.Say("replaying WAL");
+            await Task.Delay(StreamPoll, time, cancellationToken);
+        }
+    }
+
+    // An inert server has no source, but a rewound one accepts connections only after it has streamed the rest of its WAL.
+    private async Task FeedAsync(
+        Task starting,
+        RejoinSource source,
+        string connection,
+        CancellationToken cancellationToken
+    )
+    {
+        var settings = new TermSettings(PostgreSqlStart.FolderOf(options));
+        var (fed, checkedAt) = (0, time.GetTimestamp());
+        while (true)
+        {
+            var hasEnded = starting.IsCompleted;
+            var server = Postmaster.Read(programs.DataFolder);
+            var isStarting = server is { Process.Alive: true, IsStarting: true };
+            if (hasEnded && !isStarting)
+            {
+                // The start command may have stopped waiting before the server was ready.
+                await (server.IsReady && _server.IsRunning ? Task.WhenAny(starting) : starting);
+                return;
+            }
+
+            if (isStarting && server.Process.Pid != fed)
+            {
+                fed = server.Process.Pid;
+                settings.LetFetch(fed, connection);
+                await programs.TryAsync(
+                    "pg_ctl",
+                    ["reload", "-D", programs.DataFolder, "-s"],
+                    options.Database.ActionTimeout,
+                    cancellationToken
+                );
+            }
+
+            if (hasEnded && time.GetElapsedTime(checkedAt) > StreamTimeout)
+            {
+                checkedAt = time.GetTimestamp();
+                await source.EnsureReadyAsync(cancellationToken);
+            }
+
             await Task.Delay(StreamPoll, time, cancellationToken);
         }
     }

@@ -6,6 +6,7 @@ using System.Text.Json;
 using Ham4Db.Agent.Access;
 using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Http;
@@ -23,6 +24,7 @@ internal sealed class Heartbeat(
     OwnCertificate certificate,
     StateDiskWatch disk,
     PauseFile pause,
+    VoterHost votes,
     Watchdogs watchdogs,
     HttpClients clients,
     TimeProvider time,
@@ -32,6 +34,7 @@ internal sealed class Heartbeat(
     private const int MaxLoggedLength = 600;
 
     private readonly ConcurrentDictionary<Uri, string> _warnings = new();
+    private readonly ConcurrentDictionary<Uri, bool> _isAcceptedBy = new();
     private volatile HttpClient? _client;
 
     /// <summary>Asks every manager for how long a primary's agent has not requested its write lease.</summary>
@@ -136,6 +139,7 @@ internal sealed class Heartbeat(
             {
                 await TellOnceAsync(client, server, cancellationToken);
                 contacts.HeardServer();
+                _isAcceptedBy[server] = true;
                 if (!reached)
                 {
                     Log.Registered(logger, server);
@@ -149,6 +153,7 @@ internal sealed class Heartbeat(
             {
                 Log.NotRegistered(logger, server, Explain(e));
                 reached = false;
+                _isAcceptedBy[server] = false;
             }
 
             var renews = lease.Peers.Count > 0 && options.Fencing.Renewal < options.Server.Interval;
@@ -224,6 +229,7 @@ internal sealed class Heartbeat(
                 : "";
             var reason = $"HTTP {(int)response.StatusCode}: {Clean(answer?.Detail ?? response.ReasonPhrase)}{hint}";
             response.Dispose();
+            await (IsRemoval(answer) ? votes.ResignAsync() : Task.CompletedTask);
             throw new HttpRequestException(reason);
         }
 
@@ -244,6 +250,11 @@ internal sealed class Heartbeat(
         _warnings[server] = warning;
         return response;
     }
+
+    // A manager with a restored store can remember a removal that is over, so no other may know the host.
+    private bool IsRemoval(RegistrationAnswer? refusal) =>
+        refusal?.Detail?.Contains(" was removed. ", StringComparison.Ordinal) == true
+        && !options.Server.Addresses.Any(_isAcceptedBy.GetValueOrDefault);
 
     private static async Task<RegistrationAnswer?> ReadAsync(
         HttpResponseMessage response,

@@ -45,7 +45,7 @@ public static class ErrantTransactions
 
         return (
             Read(member.Snapshot, member.Snapshot.ExecutedGtidSet),
-            ReadOnceHeld(source),
+            Read(source.Snapshot, source.Snapshot.ExecutedGtidSet),
             Read(member.Snapshot, status.RetrievedGtidSet)
         ) switch
         {
@@ -169,15 +169,4 @@ public static class ErrantTransactions
         && own.Timeline > shared.Timeline
             ? own.Subtract(shared)
             : GtidSet.Empty(held.Kind);
-
-    // A stale primary has had what its term inherited, so the replicas that still have it are its heirs.
-    static GtidSet? ReadOnceHeld(ClusterMember source)
-    {
-        var executed = Read(source.Snapshot, source.Snapshot.ExecutedGtidSet);
-        return
-            source is { Key.Engine: DatabaseEngine.MySql, LostAtRestart.Length: > 0, Snapshot.IsReadOnly: true }
-            && Read(source.Snapshot, source.InheritedGtidSet) is { } inherited
-            ? executed?.Union(inherited)
-            : executed;
-    }
 }

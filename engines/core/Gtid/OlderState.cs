@@ -192,7 +192,6 @@ public static class OlderState
             : replicas.Any(r =>
                 HasMoreThanFenced(primary.Snapshot, r.Snapshot)
                 || LacksWhatHas(primary.Snapshot, r.Snapshot)
-                || LostInheritance.HasLostTimeline(primary, r.Snapshot)
                 || (primary.LostAtRestart.Length > 0 && MayHaveStartedBefore(r.Snapshot, primary.Snapshot))
             );
 
@@ -208,11 +207,7 @@ public static class OlderState
         && (
             primary.Snapshot.XidMark is null
             || HasMoreThanFenced(primary.Snapshot, replica.Snapshot)
-            || LostInheritance.HasLostTimeline(primary, replica.Snapshot)
-            || (
-                (LacksWhatHas(primary.Snapshot, replica.Snapshot) || HasLostXids(primary, replica.Snapshot))
-                && !IsOverwritten(replica.Snapshot)
-            )
+            || (LacksWhatHas(primary.Snapshot, replica.Snapshot) && !IsOverwritten(replica.Snapshot))
         );
 
     /// <summary>
@@ -230,17 +225,6 @@ public static class OlderState
         && has is WalSet theirs
         && theirs.EndOf(TimelineOf(old)) is { } fork
         && (ulong)start.Position + ShutdownRecord < fork;
-
-    /// <summary>
-    /// Whether a PostgreSQL server runs as a primary on a timeline that the cluster had left before that server started.
-    /// A promotion begins a new timeline, so only a copy from before the change of primary does that.
-    /// </summary>
-    public static bool IsOnAbandonedTimeline(ClusterMember member, InstanceSnapshot primary, DateTimeOffset leftAt) =>
-        member.Snapshot is { Key.Engine: DatabaseEngine.PostgreSql, Replication: null } server
-        && server.ServerId == primary.ServerId
-        && member.FindStart() > leftAt
-        && TimelineOf(server) is > 0 and var timeline
-        && timeline < TimelineOf(primary);
 
     /// <summary>Whether a PostgreSQL server lacks the new timeline that its promotion in place of a primary would have begun.</summary>
     public static bool IsUnpromotedCopy(InstanceSnapshot server, InstanceSnapshot primary) =>
@@ -267,14 +251,6 @@ public static class OlderState
 
     /// <summary>Names the loss of a PostgreSQL primary that started with this as its next transaction ID.</summary>
     public static string DescribeLostXids(long first) => $"{XidPrefix}{first}";
-
-    // Waiting commits use up transaction IDs, so the next restart of a stale primary hides with which one it had started.
-    static bool HasLostXids(ClusterMember primary, InstanceSnapshot standby) =>
-        primary is { HoldsProtectedTerm: true, Snapshot.IsReadOnly: true }
-        && primary.LostAtRestart.StartsWith(XidPrefix, StringComparison.Ordinal)
-        && long.TryParse(primary.LostAtRestart.AsSpan(XidPrefix.Length), out var first)
-        && standby.XidMark?.Next > first
-        && TimelineOf(standby) == TimelineOf(primary.Snapshot);
 
     // A fenced primary starts in recovery and writes nothing, so the end of its WAL is all that it came back with.
     // Unlike a start position, that includes the record of a shutdown. Received WAL can end in a partial record at the

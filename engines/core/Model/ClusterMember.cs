@@ -52,14 +52,6 @@ public sealed record ClusterMember : StoredRecord
     [JsonIgnore]
     public bool IsReverted { get; init; }
 
-    /// <summary>It holds the term: the transactions that it took over at its promotion, if known; otherwise empty.</summary>
-    [JsonIgnore]
-    public string InheritedGtidSet { get; init; } = "";
-
-    /// <summary>A failover has isolated it and proven that these are all of its acknowledged commits; otherwise empty.</summary>
-    [JsonIgnore]
-    public string FinalGtidSet { get; init; } = "";
-
     /// <summary>Transactions of its own that it had as a primary before it restarted, and lacks since: it runs on an older state. Empty for none.</summary>
     public string LostAtRestart { get; init; } = "";
 
@@ -90,12 +82,6 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>The term names another server, and no probe has reached this one since that promotion.</summary>
     [JsonIgnore]
     public bool PredatesTerm { get; init; }
-
-    /// <summary>
-    /// No probe has reached it since the latest promotion, which turned its acknowledgments off before any repointing.
-    /// </summary>
-    [JsonIgnore]
-    public bool IsExcludedByPlan { get; init; }
 
     /// <summary>It is the primary of a protected term, so each of its commits has waited for a replica.</summary>
     [JsonIgnore]

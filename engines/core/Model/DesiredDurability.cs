@@ -18,7 +18,7 @@ public sealed record DesiredDurability : StoredRecord
     /// <summary>The primary on which the durability was last in force.</summary>
     public InstanceKey? ConfirmedOn { get; init; }
 
-    /// <summary>The latest PostgreSQL primary that listed every standby; null if an operator has left one out.</summary>
+    /// <summary>Only earlier releases set this, to the latest PostgreSQL primary that listed every standby.</summary>
     public InstanceKey? AllListedOn { get; init; }
 
     /// <summary>

@@ -62,9 +62,6 @@ sealed class FailoverContext
     /// <summary>Whether errant transactions are tolerated because no replica could be promoted otherwise.</summary>
     public bool AcceptsErrant { get; init; }
 
-    /// <summary>The old primary of a protected term has returned without transactions that it had.</summary>
-    public bool IsOldProtectedAndStale => Old.HoldsProtectedTerm && OlderState.HasLostTransactions(Topology, Old);
-
     public InstanceTransactions TransactionsOf(ClusterMember member) => _transactions[member.Key];
 
     public bool IsInTree(ClusterMember member) => member.Key != Old.Key && _transactions.ContainsKey(member.Key);
@@ -84,11 +81,8 @@ sealed class FailoverContext
 
     /// <summary>Whether a standby cannot become a primary, because the old one came back without what it has.</summary>
     public bool IsOverwritten(ClusterMember member) =>
-        !LostInheritance.HasLostTimeline(Old, member.Snapshot)
-        && (
-            Policy.Overwritten.Contains(member.Key)
-            || (_isOldOutdated && (OlderState.IsOverwritten(member.Snapshot) || HasOnlyNewCommits(member)))
-        );
+        Policy.Overwritten.Contains(member.Key)
+        || (_isOldOutdated && (OlderState.IsOverwritten(member.Snapshot) || HasOnlyNewCommits(member)));
 
     /// <summary>Replicas that need another source: those of the old primary, those whose own source is lost too, and those at a site that becomes active.</summary>
     public IReadOnlyList<ClusterMember> Orphans =>

@@ -187,11 +187,7 @@ static class PlanSteps
             );
         var spare = acknowledging - Math.Max(1, old.Snapshot.SemiSync.WaitForReplicaCount);
 
-        // If the manager is lost meanwhile, half of the replicas must still renew the write lease.
-        var most = old.HoldsProtectedTerm
-            ? Math.Min(spare, context.Topology.LocalReplicasOf(old.Key).Count / 2)
-            : spare;
-        return [.. movable.OrderBy(m => m.Key).Take(most)];
+        return [.. movable.OrderBy(m => m.Key).Take(spare)];
     }
 
     // A server that ran as a primary follows no other by what SQL can do.

@@ -113,7 +113,6 @@ public static partial class RecoveryPlanner
                 && chosen.Member.Snapshot.SemiSync.FixedStandbyNames is null
                     ? ManagedStandbyNames.For(context.Topology, chosen.Member, context.Acknowledgers).ToString()
                     : null,
-            ListedStandbys = ListedStandbys.FindInherited(context.Topology, chosen.Member),
             // A short timeout of its own is what lets a primary without replicas commit.
             SemiSyncSafety =
                 commits?.Outcome == CommitOutcome.Acknowledged

@@ -9,9 +9,6 @@ namespace Ham4Db.Core.Ports;
 /// </summary>
 public interface IInstanceControl
 {
-    /// <summary>Ends a switchover's write stop without a manager.</summary>
-    IWriteStopTimer WriteStopTimer { get; }
-
     /// <summary>Carries a command out. One order does this once: asked again, also by another process, it waits for what was begun.</summary>
     /// <param name="key">The instance.</param>
     /// <param name="command">What is done.</param>

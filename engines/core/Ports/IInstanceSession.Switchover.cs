@@ -18,18 +18,4 @@ public partial interface IInstanceSession
     /// <summary>Throws if clients can still commit on this read-only server. It takes a part of <paramref name="budget"/> at most.</summary>
     /// <remarks>With <paramref name="isStrict"/>, it prefers certainty to a short write stop.</remarks>
     Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken);
-
-    /// <summary>
-    /// Promotes a replica that has caught up with one request, which the server completes even if this process dies.
-    /// Until that request, the replica keeps its source and acknowledges its commits.
-    /// </summary>
-    /// <param name="enablesSemiSync">Whether to do <see cref="SetSemiSyncSourceAsync"/> before writes are accepted.</param>
-    /// <param name="beforeRequestAsync">Runs immediately before the request, and throws to prevent it.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>False if the server has to be promoted step by step. <paramref name="beforeRequestAsync"/> has not run then.</returns>
-    Task<bool> TryPromoteAtOnceAsync(
-        bool enablesSemiSync,
-        Func<Task> beforeRequestAsync,
-        CancellationToken cancellationToken
-    ) => Task.FromResult(false);
 }

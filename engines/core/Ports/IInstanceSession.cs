@@ -15,9 +15,6 @@ public partial interface IInstanceSession : IUncheckedSession
     /// <summary>Tells which replicas the instance is about to have, before acknowledgements are switched on: where commits wait for replicas by name, those are meant.</summary>
     void ExpectReplicas(IReadOnlyList<InstanceKey> replicas);
 
-    /// <summary>Names the standbys that must be listed once acknowledgments are switched on, even if the server has a list.</summary>
-    void RequireListed(IReadOnlyList<string> names) { }
-
     /// <summary>Announces that the coming promotion is planned, so that an engine with its own switchover uses it.</summary>
     void ExpectSwitchover();
 

@@ -36,10 +36,6 @@ public sealed record ClusterProtection(bool IsProtected, IReadOnlyList<Protectio
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? ElectionTerm { get; init; }
 
-    /// <summary>Why its agents hold no elections, although the configuration asks for them; absent otherwise.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? ElectionObstacle { get; init; }
-
     /// <summary>Whether a failure can explain everything that the cluster lacks.</summary>
     public bool IsOnlyImpaired() => Lacks.All(lack => Impairments.Contains(lack.Code));
 }

@@ -36,4 +36,5 @@ internal static class LackCode
     public const string NoMajorityQuorum = "no-majority-quorum";
     public const string SelfFencingOff = "self-fencing-off";
     public const string MissingWitnesses = "missing-witnesses";
+    public const string NoElections = "no-elections";
 }

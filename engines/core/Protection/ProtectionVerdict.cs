@@ -31,6 +31,21 @@ public static class ProtectionVerdict
             [new(LackCode.Paused, "The cluster is paused.", "Run 'ham4db resume' when your work is done.", [])]
         );
 
+    /// <summary>The verdict on a cluster that meets every other condition.</summary>
+    /// <param name="obstacle">Why its agents cannot begin their elections.</param>
+    public static ClusterProtection WithoutElections(string obstacle) =>
+        new(
+            IsProtected: false,
+            [
+                new(
+                    LackCode.NoElections,
+                    $"The agents do not elect the primary. {obstacle}",
+                    "Upgrade every manager and agent, and correct what is named here. Elections then begin automatically.",
+                    []
+                ),
+            ]
+        );
+
     /// <summary>Judges a cluster.</summary>
     public static ClusterProtection Judge(ProtectionFacts facts)
     {

@@ -24,10 +24,7 @@ public static class DesiredStateLearner
         }
 
         var replaced = promoted == primary.Key && stored.Primary != primary.Key ? stored.Primary : null;
-        var durability = LearnDurability(stored.Durability, topology, primary) with
-        {
-            AllListedOn = ListedStandbys.Learn(stored.Durability, topology, primary),
-        };
+        var durability = LearnDurability(stored.Durability, topology, primary);
         var entries = stored.Members.ToDictionary(entry => entry.Key);
         var members = topology
             .Members.Values.Select(member =>

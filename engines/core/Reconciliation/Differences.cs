@@ -27,9 +27,7 @@ public static class Differences
                 : [];
         }
 
-        return primary.IsLastCheckValid
-            ? [.. interrupted, .. Find(topology, primary, policy)]
-            : [.. interrupted, .. FindMissingWitnesses(topology, primary)];
+        return primary.IsLastCheckValid ? [.. interrupted, .. Find(topology, primary, policy)] : [.. interrupted];
     }
 
     // The agents set up the links and the commit settings, and the managers choose the routes.
@@ -40,20 +38,6 @@ public static class Differences
                 or DifferenceKind.WrongSource
                 or DifferenceKind.LostLeader
                 or DifferenceKind.PausedEvents;
-
-    // Only its replicas can replace a primary, so one that failed before they followed it still gets them.
-    private static IEnumerable<Difference> FindMissingWitnesses(ClusterTopology topology, ClusterMember primary) =>
-        primary is { HoldsProtectedTerm: true, Key.Engine: not DatabaseEngine.OpenGauss }
-            ? topology
-                .SiteOf(primary)
-                .Where(member => member is { IsLastCheckValid: true, IsDemoted: false, Snapshot.IsReplica: true })
-                .Where(member => MemberDifferences.IsLeftBehind(member, topology))
-                .Select(member => new Difference(
-                    member.Key,
-                    DifferenceKind.LeftBehind,
-                    $"{member.Key} missed the change to {primary.Key}."
-                ))
-            : [];
 
     private static Difference? FindInterruption(ClusterTopology topology, InstanceKey key)
     {

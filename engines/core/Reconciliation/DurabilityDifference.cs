@@ -28,17 +28,6 @@ internal sealed record DurabilityDifference(Difference Difference, int Count, st
             return Repair(DifferenceKind.Durability, wanted, "");
         }
 
-        if (
-            observed >= wanted
-            && observed > 0
-            && settings.FixedStandbyNames is null
-            && ListedStandbys.FindOwed(topology, primary) is [_, ..] owed
-        )
-        {
-            description = $"synchronous_standby_names on {key} lacks {string.Join(", ", owed)}.";
-            return Repair(DifferenceKind.Durability, observed, "");
-        }
-
         if (settings.ConnectedReplicas < observed)
         {
             description =
@@ -132,7 +121,7 @@ internal sealed record DurabilityDifference(Difference Difference, int Count, st
         var current = primary.Snapshot.SemiSync.SynchronousStandbyNames;
         var list = Model.StandbyNames.Parse(current.Length > 0 ? current : topology.Desired.Durability.StandbyNames);
         var streaming = replicas.ConvertAll(replica => replica.Snapshot.SemiSync.StandbyName);
-        var added = streaming.Count(list.Includes) >= count ? ListedStandbys.FindOwed(topology, primary) : streaming;
+        var added = streaming.Count(list.Includes) >= count ? [] : streaming;
         List<string> names = [.. list.Names.Union(added, StringComparer.OrdinalIgnoreCase)];
         return new StandbyNames(list.Count == 0 ? "ANY" : list.Method, count, names).ToString();
     }

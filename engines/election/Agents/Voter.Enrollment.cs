@@ -51,6 +51,22 @@ public sealed partial class Voter
             return true;
         });
 
+    /// <summary>Leaves a cluster that has removed this member. The server stays sealed, so that no commit counts on it.</summary>
+    public Task ResignAsync() =>
+        LockedAsync(async () =>
+        {
+            if (!_state.IsEnrolled || ActivityOf(await ObserveAsync()) == Activity.Open)
+            {
+                return false;
+            }
+
+            await SaveAsync(_state.Stopping() with { Route = _state.Route with { Receives = false } });
+            _mustSeal = true;
+            await ObserveAsync();
+            await LeaveAsync(default);
+            return true;
+        });
+
     /// <summary>Ends the term of a primary whose clients are stuck. The server then shows its log again.</summary>
     public Task StepDownAsync() =>
         LockedAsync(async () =>
@@ -61,8 +77,9 @@ public sealed partial class Voter
         });
 
     /// <summary>Runs work that replaces the server's data. The server counts as down meanwhile.</summary>
+    /// <param name="replace">The work. It is told whether a rewind can find where the log has left the primary's.</param>
     /// <returns>False if the server leads, or a term that has not opened needs its log.</returns>
-    public async Task<bool> TryReplaceDataAsync(Func<Task> replace)
+    public async Task<bool> TryReplaceDataAsync(Func<bool, Task> replace)
     {
         if (!await LockedAsync(BeginReplacementAsync))
         {
@@ -71,7 +88,7 @@ public sealed partial class Voter
 
         try
         {
-            await replace();
+            await replace(_mayRewind);
             return true;
         }
         finally
@@ -89,6 +106,7 @@ public sealed partial class Voter
 
     private async Task<bool> BeginReplacementAsync()
     {
+        _mayRewind = !_state.IsEnrolled;
         if (_state.IsEnrolled)
         {
             var look = await ObserveAsync();
@@ -101,6 +119,7 @@ public sealed partial class Voter
                 return false;
             }
 
+            _mayRewind = NeedsRebuild(look) && _overrun is { } overrun && look.Log == overrun;
             await SaveAsync(_state.Stopping() with { Route = ReplicaRoute.Direct });
             _mustSeal = true;
             await ObserveAsync();

@@ -12,6 +12,10 @@ public sealed partial class Voter
     private long? _foreignSince;
     private (long Term, long Since)? _awaited;
     private long? _misfitTerm;
+
+    // The log of a misfit that has only passed the end of a term which the primary shares; null for any other.
+    private Position? _overrun;
+    private bool _mayRewind;
     private bool _isReplacing;
     private (Task Task, CancellationTokenSource Cancellation)? _rebuild;
 
@@ -88,6 +92,8 @@ public sealed partial class Voter
 
         if (look.Log is not { } log || !record.Fits(log) || log > source.Log || !source.CanBeFollowed)
         {
+            var sharesTerm = source.CanBeFollowed && record.History.Any(end => end.Term == look.Log?.Term);
+            _overrun = sharesTerm ? look.Log : null;
             await (isRemoved ? LeaveAsync(default) : BeginRebuildAsync(record));
             return false;
         }

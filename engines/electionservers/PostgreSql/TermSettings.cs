@@ -56,6 +56,13 @@ public sealed class TermSettings(string folder)
         File.Delete(Link);
     }
 
+    /// <summary>Lets a starting standby fetch WAL, under a name that no commit waits for, once it has reloaded.</summary>
+    public void LetFetch(int processId, string connInfo) =>
+        Give(
+            processId,
+            new Dictionary<string, string> { ["primary_conninfo"] = $"{connInfo} application_name=ham4db_fetch" }
+        );
+
     internal void WriteInert() => Write("inert.conf", Inert);
 
     /// <summary>Detaches the settings from their process, whose ID a later one may get after a boot.</summary>

@@ -137,12 +137,7 @@ internal sealed partial class MySqlSession
     /// A semi-synchronous MariaDB replica that stops connects to its source once more to say so, for rpl_semi_sync_slave_kill_conn_timeout
     /// seconds (5 by default, 0 is for ever) when the source hangs. One second is the least that can be set.
     /// </summary>
-    private async Task StopAsync(
-        string what,
-        string statement,
-        CancellationToken cancellationToken,
-        Func<Task>? beforeAsync = null
-    )
+    private async Task StopAsync(string what, string statement, CancellationToken cancellationToken)
     {
         const string Setting = "rpl_semi_sync_slave_kill_conn_timeout";
         var known = Dialect is { IsMariaDb: true, IsBinlogServer: false }
@@ -159,7 +154,6 @@ internal sealed partial class MySqlSession
         }
         try
         {
-            await (beforeAsync?.Invoke() ?? Task.CompletedTask);
             await RunAsync(what, statement, cancellationToken);
         }
         finally

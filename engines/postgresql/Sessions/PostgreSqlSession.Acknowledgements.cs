@@ -12,15 +12,11 @@ namespace Ham4Db.Engines.PostgreSql.Sessions;
 internal sealed partial class PostgreSqlSession
 {
     private IReadOnlyList<InstanceKey> _expected = [];
-    private IReadOnlyList<string> _required = [];
     private int _leastCount = 1;
     private string? _formerName;
 
     /// <inheritdoc/>
     public void ExpectReplicas(IReadOnlyList<InstanceKey> replicas) => _expected = replicas;
-
-    /// <inheritdoc/>
-    public void RequireListed(IReadOnlyList<string> names) => _required = names;
 
     /// <inheritdoc/>
     public async Task SetSemiSyncSourceAsync(bool enabled, CancellationToken cancellationToken)
@@ -32,15 +28,8 @@ internal sealed partial class PostgreSqlSession
         var facts = await ReadFactsAsync(cancellationToken);
         var set = StandbyNames.Parse(facts.SynchronousStandbyNames);
         var own = _formerName ?? facts.StandbyName;
-        var missing = _required.Where(name => !set.Includes(name)).ToList();
-        set = set with { Names = [.. set.Names, .. missing] };
         if (set.Count >= _leastCount && (set.Names.Contains("*") || !set.Includes(own)))
         {
-            if (missing.Count > 0)
-            {
-                await ExtendStandbyNamesAsync(set.ToString(), cancellationToken);
-            }
-
             return;
         }
         var others = set.Names.Where(name =>

@@ -21,9 +21,6 @@ public sealed partial record Ham4DbOptions
     /// </summary>
     public IReadOnlyList<string> IgnoreOtherManagerClusterFilters { get; init; } = [];
 
-    /// <summary>Protected clusters whose agents elect the primary. This is a preview.</summary>
-    public IReadOnlyList<string> ElectionClusterFilters { get; init; } = [];
-
     /// <summary>
     /// <c>none</c> ignores loss, and <c>prefer</c> minimizes it. <c>require</c> refuses a known loss, and waits for an
     /// operator if replication was asynchronous or an acknowledger is unreachable.

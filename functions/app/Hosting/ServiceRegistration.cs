@@ -169,9 +169,6 @@ public static class ServiceRegistration
         services.AddSingleton<OldPrimaryFence>();
         services.AddSingleton<OldPrimaryReturn>();
         services.AddSingleton<ReplayCheck>();
-        services.AddSingleton<LateArrivals>();
-        services.AddSingleton<Reinstatement>();
-        services.AddSingleton<SilentCandidates>();
         services.AddSingleton<ReplicaStart>();
         services.AddSingleton<CommitLockRelease>();
         services.AddSingleton<CandidateCatchUp>();
@@ -192,7 +189,6 @@ public static class ServiceRegistration
         services.AddSingleton<SwitchoverCatchUp>();
         services.AddSingleton<SwitchoverUndo>();
         services.AddSingleton<WriteStop>();
-        services.AddSingleton<AgentUndo>();
         services.AddSingleton<SwitchoverPromotion>();
         services.AddSingleton<InstanceRepair>();
         services.AddSingleton<Reopening>();

@@ -18,7 +18,6 @@ public sealed class ClusterEvaluation(
     ElectionCharter charter,
     GlobalSwitchCache globalSwitch,
     OrphanedWork orphans,
-    DetachedTerm detached,
     UnsettledWork unsettled,
     StalledWork stalls,
     Reconciler reconciler,
@@ -26,7 +25,6 @@ public sealed class ClusterEvaluation(
     ProtectionAnnouncer protection,
     PrimaryWatch primaries,
     DemotionReview demotions,
-    StalePrimaryFence stale,
     WriteFence fence,
     DetectionTrigger detections,
     ClusterStateWriter writer,
@@ -119,15 +117,11 @@ public sealed class ClusterEvaluation(
             return;
         }
 
-        // A full disk holds neither of these back.
+        // A full disk holds no election back.
         if (cluster.State.HoldsElections())
         {
             gate.Global = await globalSwitch.ReadAsync(cancellationToken);
             elections.Judge(topology, findings, client, cancellationToken);
-        }
-        else
-        {
-            await stale.RunAsync(topology, findings, cancellationToken);
         }
 
         // What began now would go on when there is room, by what was seen long before.
@@ -162,7 +156,7 @@ public sealed class ClusterEvaluation(
         }
 
         // The agents' answers also show a pause that this manager has not heard of.
-        if (await detached.IsBehindAsync(topology, client, cancellationToken) || pause.IsPaused)
+        if (pause.IsPaused)
         {
             await writer.WriteAsync(record, topology, cancellationToken);
             return;
@@ -210,8 +204,7 @@ public sealed class ClusterEvaluation(
         await protection.RunAsync(record, topology, client, cancellationToken);
     }
 
-    private string? WhyNoRoom() =>
-        store.IsInMemory && cluster.State.Term is { IsProtected: true } ? null : disk.WhyNotLately();
+    private string? WhyNoRoom() => store.IsInMemory && cluster.State.HoldsElections() ? null : disk.WhyNotLately();
 
     private ClusterTopology Compose(Func<ClusterMember, ClusterMember> change) =>
         reader.Compose(cluster.Id, [.. cluster.Members.Select(change)], cluster.State);

@@ -18,7 +18,6 @@ public sealed class ClusterMonitor(
     FenceRelay relay,
     MonitorInbox inbox,
     ClusterEvaluation evaluation,
-    DetachedTerm detached,
     PseudoGtidInjector pseudoGtid,
     PeriodicAccessCheck access,
     DiskWatch disks,
@@ -122,7 +121,6 @@ public sealed class ClusterMonitor(
             || cluster.State.Demoted.Count != state.Demoted.Count
             || cluster.State.Term?.Election != state.Term?.Election
             || state.ActiveRecovery is { Kind: RecoveryKind.PlannedTakeover }
-            || detached.IsFollowing
         )
         {
             await evaluation.RunAsync(client, cancellationToken);

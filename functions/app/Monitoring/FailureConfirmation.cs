@@ -101,19 +101,7 @@ public sealed class FailureConfirmation(
 
         await outages.AskAgentAsync(source, replicas, cancellationToken);
 
-        // The cluster may have become protected since its last evaluation.
-        if (
-            source.Restart.IsPossible
-            && cluster.State.Term is not { IsProtected: true }
-            && await cluster.ReadStateAsync(isToAct: true, cancellationToken) is { Term.IsProtected: true } state
-        )
-        {
-            cluster.State = state;
-        }
-
-        var ranUnseen =
-            outages.Describe(source) is { RanUnseen: true }
-            || (source.Restart.IsPossible && !outages.IsCoveredByTerm(source));
+        var ranUnseen = outages.Describe(source) is { RanUnseen: true } || source.Restart.IsPossible;
         probes.RecordFailure(source, failure with { IsPartial = answer.IsAlive }, ranUnseen);
         await evaluation.RunAfterFailureAsync(silent, client, cancellationToken);
         if (silent.Count == 0 || await IsRecoveryOpenedAsync(cancellationToken))

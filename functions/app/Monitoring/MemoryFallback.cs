@@ -38,11 +38,7 @@ public sealed class MemoryFallback(
         var states = await store
             .States.ListAsync(cancellationToken)
             .Where(row => row.ClusterId != RecoveryRequest.SelfTestClusterId)
-            .ToLookupAsync(
-                row => row.State.Term is { IsProtected: true },
-                row => row.State,
-                cancellationToken: cancellationToken
-            );
+            .ToLookupAsync(row => row.State.HoldsElections(), row => row.State, cancellationToken: cancellationToken);
 
         // A new store has to take a term from the agents before it can know that a cluster is protected.
         var mayBeProtected = states[true].Any() || states[false].Any(state => state.Term is null);

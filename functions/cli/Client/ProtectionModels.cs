@@ -5,8 +5,7 @@ internal sealed record ProtectionModel(
     bool IsProtected,
     IReadOnlyList<LackModel> Lacks,
     bool IsFailingOver = false,
-    long? ElectionTerm = null,
-    string? ElectionObstacle = null
+    long? ElectionTerm = null
 );
 
 /// <summary>One thing that a cluster lacks to be protected.</summary>

@@ -19,10 +19,6 @@ internal static class ProtectionView
         {
             screen.Line($"  The agents elect the primary. This is term {term}.");
         }
-        else if (protection.ElectionObstacle is { } obstacle)
-        {
-            screen.Line($"  [yellow]The agents do not elect the primary yet.[/] {SafeText.Markup(obstacle)}");
-        }
 
         // The remedies are for a setup, and nobody should follow them during a failover.
         if (protection.IsFailingOver)

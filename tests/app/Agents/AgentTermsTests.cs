@@ -28,7 +28,7 @@ public sealed class AgentTermsTests : IDisposable
     {
         using var directory = await RegisterAgentAsync();
         using var client = new AgentClient(new() { Connect = _ => new RejectingAgent(code) });
-        var terms = new AgentTerms(directory, client, TimeProvider.System);
+        var terms = new AgentTerms(directory, client);
 
         var saving = await terms.SaveAsync("shop", new ClusterState(), [Key], Timeout);
         var copies = await terms.ReadAsync("shop", [Key], Timeout);

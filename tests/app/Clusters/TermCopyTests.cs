@@ -116,60 +116,7 @@ public sealed class TermCopyTests
         };
         var stale = Backup with { Epoch = 12, LastRecovery = Failover("repair") with { Epoch = 12 } };
 
-        Assert.True(TermCopy.HasUnknownPromotion(promoted, stale));
         Assert.True(TermCopy.IsNewer(promoted, stale));
-        Assert.False(TermCopy.HasUnknownChange(stale, promoted));
-    }
-
-    [Fact]
-    public void An_undo_that_strands_its_candidate_outranks_later_attempts_to_complete_the_promotion()
-    {
-        var promoting = Backup with
-        {
-            Epoch = 10,
-            ActiveRecovery = Failover("failover") with { Epoch = 10 },
-            Demoted = [new() { Key = First, RecoveryUid = "failover" }],
-        };
-        var resumed = promoting with { Epoch = 12, ActiveRecovery = promoting.ActiveRecovery with { Epoch = 12 } };
-
-        var undone = UnfinishedTransitions.Reinstate(promoting, [Second], Now);
-
-        Assert.True(TermCopy.HasUnknownPromotion(undone, resumed));
-        Assert.Equal(Second, Assert.Single(undone.Demoted).Key);
-        Assert.Equal(Now, undone.Term!.OwedSince);
-        Assert.Equal(undone.Demoted, UnfinishedTransitions.Reinstate(undone, [Second], Now).Demoted);
-    }
-
-    [Theory]
-    [InlineData(10, true)]
-    [InlineData(11, false)]
-    public void The_end_of_a_change_supersedes_it_unless_it_was_resumed_since(long epoch, bool expected)
-    {
-        var ended = Backup with { Epoch = 10, LastRecovery = Failover("failover") with { Epoch = 10 } };
-        var running = Backup with { Epoch = epoch, ActiveRecovery = Failover("failover") with { Epoch = epoch } };
-
-        Assert.Equal(expected, TermCopy.Supersedes(ended, running));
-    }
-
-    [Fact]
-    public void A_failover_under_the_same_epoch_stops_its_rival_once_it_has_a_plan()
-    {
-        var rival = Backup with { ActiveRecovery = Failover("rival") };
-        var begun = Backup with { ActiveRecovery = Failover("first") };
-        var plan = new RecoveryPlan
-        {
-            Kind = RecoveryKind.DeadPrimary,
-            ClusterId = "shop",
-            OldPrimary = First,
-            Candidate = Second,
-        };
-        var planned = begun with { ActiveRecovery = begun.ActiveRecovery with { Plan = plan } };
-
-        Assert.False(TermCopy.HasUnknownPromotion(begun, rival));
-        Assert.True(TermCopy.HasUnknownPromotion(planned, rival));
-        Assert.True(TermCopy.HasUnknownPromotion(planned, begun));
-        Assert.False(TermCopy.HasUnknownPromotion(planned, planned));
-        Assert.True(TermCopy.IsNewer(TermCopy.Succeeding(rival, planned), rival));
     }
 
     [Fact]

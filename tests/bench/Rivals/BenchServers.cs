@@ -55,6 +55,7 @@ internal sealed record BenchServers(
     {
         if (Owner is PostgreSqlTopology nodes)
         {
+            await ProtectedSettings.AllowVotingAsync(nodes);
             await Agents.StartAsync(nodes, managers);
             return;
         }
@@ -62,6 +63,7 @@ internal sealed record BenchServers(
         // The manager verifies that no application account can override read_only.
         var topology = (Topology)Owner;
         await topology.Primary.ExecuteAsync($"GRANT SELECT ON mysql.* TO {topology.ManagerUser}");
+        await Task.WhenAll(topology.Servers.Select(ProtectedSettings.AllowVotingAsync));
         await Agents.StartAsync(topology, managers);
     }
 

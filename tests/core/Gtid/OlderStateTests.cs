@@ -6,43 +6,6 @@ namespace Ham4Db.Core.Tests.Gtid;
 
 public class OlderStateTests
 {
-    [Theory]
-    [InlineData("1:0/0-0/900", false, "2:0/100-0/200,3:0/200-0/300")]
-    [InlineData("1:0/0-0/100,2:0/100-0/150", true, "2:0/150-0/200,3:0/200-0/300")]
-    [InlineData("1:0/0-0/900", true, "")] // In recovery, it may report an outdated timeline.
-    [InlineData("1:0/0-0/50,2:0/50-0/150", false, "")] // A point-in-time recovery.
-    [InlineData("1:0/0-0/100,2:0/100-0/200,3:0/200-0/2F0,4:0/2F0-0/400", false, "")] // It had received a partial record.
-    public void A_primary_on_an_earlier_timeline_than_its_term_has_lost_the_later_ones(
-        string held,
-        bool isFenced,
-        string lost
-    )
-    {
-        var primary = new InstanceSnapshot
-        {
-            Key = new(DatabaseEngine.PostgreSql, "db1", 5432),
-            SeenAt = TestFleet.Now,
-            ExecutedGtidSet = held,
-            IsSuperReadOnly = isFenced,
-        };
-
-        Assert.Equal(lost, LostInheritance.FindLostTimelines(primary, "1:0/0-0/100,2:0/100-0/200,3:0/200-0/300"));
-    }
-
-    [Theory]
-    [InlineData("1:1-10", "1:1-10,2:1-5", "2:1-5")]
-    [InlineData("1:1-10,2:1-5", "1:1-10,2:1-5", "")]
-    [InlineData("1:1-10", "1:1-10", "")] // The whole cluster was restored.
-    public void A_restarted_primary_must_have_what_its_predecessor_wrote(string held, string onReplica, string lost)
-    {
-        var members = TestFleet.Oracle(1).Has(held, 1).Has(onReplica, 2).Received(onReplica, 2).Topology.Members;
-        var primary = members[TestFleet.Key(1)] with { RestartedReadOnly = true };
-
-        var found = LostInheritance.Find(primary, members.Values, TestFleet.Expand("1:1-10,2:1-5"));
-
-        Assert.Equal(TestFleet.Expand(lost), found);
-    }
-
     /// <summary>Server 1 now, what others had before it started, and what of its own it lacks.</summary>
     [Theory]
     [InlineData("1:1-100", "1:1-100", "")]

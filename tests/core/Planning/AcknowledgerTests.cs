@@ -65,13 +65,11 @@ public class AcknowledgerTests
     }
 
     [Theory]
-    [InlineData(false, false, null, true)]
-    [InlineData(false, true, null, false)]
-    [InlineData(true, false, null, false)]
-    [InlineData(true, true, -600, true)]
-    [InlineData(true, true, 30, false)]
+    [InlineData(false, null, true)]
+    [InlineData(true, null, false)]
+    [InlineData(true, -600, true)]
+    [InlineData(true, 30, false)]
     public void A_replica_that_was_gone_may_have_returned_unless_it_was_seen_down_ever_since(
-        bool isProtected,
         bool isPrimarySilent,
         int? downSince,
         bool isSafe
@@ -87,7 +85,7 @@ public class AcknowledgerTests
                     ReplicationClients = [new() { ServerNumber = 3 }],
                 }
             )
-            .Member([1], m => m with { HoldsProtectedTerm = isProtected, IsSilent = isPrimarySilent })
+            .Member([1], m => m with { IsSilent = isPrimarySilent })
             .Member([2], m => m with { DownSince = downSince is { } at ? TestFleet.Now.AddSeconds(at) : null });
 
         AssertVerdict(isSafe, fleet, lost: 2, TestFleet.Key(1));
@@ -154,35 +152,6 @@ public class AcknowledgerTests
 
         Assert.Equal(LossVerdict.Possible, plan.Loss.Verdict);
         Assert.Equal(BlockerCode.MayBeWritable, refusal?.Code);
-    }
-
-    [Theory]
-    [InlineData(true, 0, 600, "0-1-10", true)]
-    [InlineData(true, 2, 600, "0-1-10", false)]
-    [InlineData(false, 0, 600, "0-1-10", false)]
-    [InlineData(true, 0, 20, "0-1-10", false)] // A replica may have crashed after it acknowledged.
-    [InlineData(true, 0, 600, "0-1-11", false)] // Its predecessor acknowledged one that the replicas lack.
-    public void What_only_a_protected_primary_without_replicas_has_is_no_loss(
-        bool isProtected,
-        int connected,
-        int uptime,
-        string inherited,
-        bool isExecutable
-    )
-    {
-        var fleet = TestFleet
-            .MariaDb(2)
-            .Has("0-1-10", 2, 3)
-            .Executed("0-1-12", 1)
-            .Snapshot([2, 3], s => s with { UptimeSeconds = uptime, SemiSync = new() { ReplicaEnabled = true } })
-            .Snapshot([1], s => s with { SemiSync = Waiting(1) with { ConnectedReplicas = connected } })
-            .Member([1], m => m with { HoldsProtectedTerm = isProtected, InheritedGtidSet = inherited })
-            .Dead(1);
-
-        var policy = new RecoveryPolicy { DataLoss = DataLossPolicy.Require };
-        var plan = RecoveryPlanner.PlanDeadPrimary(fleet.Topology, TestFleet.Key(1), policy);
-
-        Assert.Equal(isExecutable, plan.IsExecutable);
     }
 
     static SemiSyncStatus Waiting(int count) =>

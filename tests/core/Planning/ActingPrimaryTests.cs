@@ -15,22 +15,6 @@ public sealed class ActingPrimaryTests
     public void It_is_not_while_another_server_accepts_writes() =>
         Assert.Equal(DemotionVerdict.Stands, Judge(Promoted().Snapshot([2], s => s with { IsReadOnly = false })));
 
-    [Theory]
-    [InlineData("1:1-10,2:1-2", true)]
-    [InlineData("1:1-10", false)]
-    [InlineData("1:1-10,2:1-3", false)]
-    public void Of_two_former_primaries_the_one_with_the_commits_of_the_term_is_preferred(
-        string inherited,
-        bool prefersOther
-    )
-    {
-        var fleet = Promoted().Has("1:1-10", 1).Has("1:1-10,2:1-2", 2).Member([2], m => m with { IsDemoted = true });
-
-        var better = ActingPrimary.FindMoreComplete(fleet.Topology, TestFleet.Key(1), TestFleet.Expand(inherited));
-
-        Assert.Equal(prefersOther ? TestFleet.Key(2) : null, better);
-    }
-
     [Fact]
     public void It_is_not_while_the_receivers_are_stopped() =>
         Assert.Equal(DemotionVerdict.Stands, Judge(Demoted().NoReceiver(2, 3)));

@@ -29,29 +29,12 @@ public sealed class InterruptedPromotionTests
         Assert.Equal(PromotionCourse.Complete, Of(fleet).Judge());
     }
 
-    [Theory]
-    [InlineData(true, false, PromotionCourse.Undo)]
-    [InlineData(true, true, PromotionCourse.Wait)]
-    [InlineData(false, false, PromotionCourse.Wait)]
-    public void A_silent_candidate_is_given_up_only_if_it_cannot_have_committed(
-        bool isProtected,
-        bool hasMoved,
-        PromotionCourse expected
-    )
-    {
-        var interrupted = Of(Isolated().Invalid(2)) with { IsProtected = isProtected, HasMovedReplicas = hasMoved };
-
-        Assert.Equal(expected, interrupted.Judge());
-    }
-
     [Fact]
-    public void A_member_that_follows_the_silent_candidate_or_is_silent_may_have_acknowledged_its_commits()
+    public void A_silent_candidate_may_have_committed()
     {
-        TestFleet[] fleets = [Isolated().Invalid(2).From(2, 3), Isolated().Invalid(2, 3)];
+        TestFleet[] fleets = [Isolated().Invalid(2), Isolated().Invalid(2).From(2, 3), Isolated().Invalid(2, 3)];
 
-        Assert.All(fleets, fleet =>
-            Assert.Equal(PromotionCourse.Wait, (Of(fleet) with { IsProtected = true }).Judge())
-        );
+        Assert.All(fleets, fleet => Assert.Equal(PromotionCourse.Wait, Of(fleet).Judge()));
     }
 
     [Theory]

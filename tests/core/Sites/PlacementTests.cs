@@ -29,47 +29,6 @@ public sealed class PlacementTests
         Assert.Equal(TestFleet.Key(4), PlanFailover(fleet).Candidate);
     }
 
-    [Theory]
-    [InlineData(2, true)]
-    [InlineData(3, false)]
-    public void Only_a_lost_replica_that_may_acknowledge_blocks_the_failover_by_being_ahead(int lost, bool isExecutable)
-    {
-        var fleet = PlacedFleet.Of("aabc").Member([1], member => member with { HoldsProtectedTerm = true });
-        fleet.Has("0-1-101", lost).Dead(1).Invalid(lost);
-
-        var plan = RecoveryPlanner.PlanDeadPrimary(
-            fleet.Topology,
-            TestFleet.Key(1),
-            new() { DataLoss = DataLossPolicy.Require }
-        );
-
-        Assert.Equal(isExecutable, plan.IsExecutable);
-    }
-
-    [Theory]
-    [InlineData("7", 2, true)]
-    [InlineData("7", 3, false)]
-    [InlineData(null, 2, false)]
-    public void A_commit_that_was_waiting_is_no_loss_while_every_acknowledger_responds(
-        string? waitingCommit,
-        int lost,
-        bool isExecutable
-    )
-    {
-        var fleet = PlacedFleet.Of("aabc").Member([1], member => member with { HoldsProtectedTerm = true });
-        fleet.Snapshot([1], s => s with { SemiSync = s.SemiSync with { WaitingCommit = waitingCommit } });
-        fleet.Snapshot([2, 3, 4], s => s with { UptimeSeconds = 3600 });
-        fleet.Has("0-1-101", 1).Dead(1).Invalid(lost);
-
-        var plan = RecoveryPlanner.PlanDeadPrimary(
-            fleet.Topology,
-            TestFleet.Key(1),
-            new() { DataLoss = DataLossPolicy.Require }
-        );
-
-        Assert.Equal(isExecutable, plan.IsExecutable);
-    }
-
     [Fact]
     public void A_replica_that_may_acknowledge_only_since_the_failure_does_not_stand_in_for_a_forgotten_one()
     {

@@ -108,6 +108,7 @@ internal sealed class MySqlLabFleet : LabFleet
         if (round.IsProtected)
         {
             await primary.ExecuteAsync($"GRANT SELECT ON mysql.* TO {_topology.ManagerUser}");
+            await Task.WhenAll(_topology.Servers.Select(ProtectedSettings.AllowVotingAsync));
             var definers = round.Engine == LabEngine.MariaDb ? "SET USER" : "SET_ANY_DEFINER, SYSTEM_USER";
             await primary.ExecuteAsync($"GRANT EVENT, {definers} ON *.* TO {_topology.ManagerUser}");
         }

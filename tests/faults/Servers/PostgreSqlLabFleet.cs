@@ -100,6 +100,7 @@ internal sealed class PostgreSqlLabFleet : LabFleet
 
     protected override async Task PrepareAsync(Round round)
     {
+        await (round.IsProtected ? ProtectedSettings.AllowVotingAsync(_topology) : Task.CompletedTask);
         if (round.Has(Trait.WalArchive))
         {
             var archive = Directory.CreateDirectory(Path.Combine(_topology.Folder, "archive"));

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Ham4Db.Topologies;
-using Ham4Db.Topologies.PostgreSql;
 
 namespace Ham4Db.Managers.Tests.Protection;
 
@@ -20,20 +19,6 @@ internal sealed class AbandonedSwitchover(WatchedCluster cluster, IDatabaseServe
             isStopping: async () => await QueryAsync(client, Waiting) is not null,
             release: () => QueryAsync(client, "UNLOCK TABLES"),
             commit: "INSERT INTO held.t VALUES (1)"
-        );
-    }
-
-    /// <summary>A suspended backend holds up the shutdown until the manager hangs.</summary>
-    public async Task RunOnPostgreSqlAsync()
-    {
-        var signal = Path.Combine(((PostgreSqlNode)primary).DataFolder, "standby.signal");
-        await using var client = await primary.ConnectAsync(Token);
-        var backend = $"{await QueryAsync(client, "SELECT pg_backend_pid()")}";
-        await Shell.RunAsync("kill", ["-STOP", backend], Token);
-        await RunAsync(
-            isStopping: () => Task.FromResult(File.Exists(signal)),
-            release: () => Shell.RunAsync("kill", ["-CONT", backend], Token),
-            commit: "CREATE TABLE held (id int)"
         );
     }
 

@@ -64,9 +64,14 @@ public sealed class ProtectionTests
                 await node.ExecuteAsync("SELECT pg_reload_conf()", Token);
             }
 
+            Assert.Contains(
+                "must be a superuser",
+                await cluster.CheckUntilAsync("no-elections"),
+                StringComparison.Ordinal
+            );
+            await ProtectedSettings.AllowVotingAsync(topology);
             await AssertProtectedAsync(cluster);
             await new OutrunReplica(cluster).RunAsync(primary, topology.Nodes[2]);
-            await new AbandonedSwitchover(cluster, primary, topology.Nodes[1]).RunOnPostgreSqlAsync();
             await AssertStaysProtectedAsync(cluster, topology.Nodes[1]);
 
             // Discovery cannot find a former primary that is down, so the new store needs the agents' term for it.
@@ -161,6 +166,8 @@ public sealed class ProtectionTests
         Assert.Contains("read-only mode: 'shop', 'writer'.", lacks, StringComparison.Ordinal);
 
         await primary.ExecuteAsync($"REVOKE {privilege} ON *.* FROM shop, writer", Token);
+        Assert.Contains("WITH GRANT OPTION", await cluster.CheckUntilAsync("no-elections"), StringComparison.Ordinal);
+        await Task.WhenAll(topology.Servers.Select(ProtectedSettings.AllowVotingAsync));
         await AssertProtectedAsync(cluster);
         await new OutrunReplica(cluster).RunAsync(primary, second);
         await new AbandonedSwitchover(cluster, primary, second).RunOnMySqlAsync();

@@ -79,11 +79,7 @@ internal sealed class MariaDbSiteLab : SiteLab
         );
         _agents = new MySqlAgent?[hosts.Count];
 
-        // These share a zone, so only the manager may let them acknowledge.
-        foreach (var server in _topology.Servers.Take(2))
-        {
-            await server.AddSettingsAsync(["rpl-semi-sync-slave-enabled=OFF"], Token);
-        }
+        await Task.WhenAll(_topology.Servers.Select(ProtectedSettings.AllowVotingAsync));
         await _topology.Primary.ExecuteAsync($"GRANT SELECT ON mysql.* TO {_topology.ManagerUser}", Token);
         return new()
         {

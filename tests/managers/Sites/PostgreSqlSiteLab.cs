@@ -81,6 +81,7 @@ internal sealed class PostgreSqlSiteLab : SiteLab
             },
             Token
         );
+        await ProtectedSettings.AllowVotingAsync(_topology);
         _agents = new Process?[hosts.Count];
         return new()
         {

@@ -76,7 +76,7 @@ internal sealed class AgentCalls(World world, SimProcess caller, HostAgent agent
     {
         var body = request.ToByteArray();
         var isChange =
-            method is "Act" or "Lease" or "KeepTerm" or "Drill" or "TimeWriteStop" or "RevokeLease"
+            method is "Act" or "Lease" or "KeepTerm" or "Drill" or "RevokeLease"
             || (method == "Vote" && !IsLook(request));
         var call = new Call<RpcMessage>(world.Network, caller, agent)
         {

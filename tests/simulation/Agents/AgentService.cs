@@ -43,7 +43,6 @@ internal static class AgentService
             "ReadLeaseSilence" => await service.ReadLeaseSilence(LeaseSilenceRequest.Parser.ParseFrom(body), context),
             "RevokeLease" => await service.RevokeLease(RevocationRequest.Parser.ParseFrom(body), context),
             "Drill" => await service.Drill(DrillRequest.Parser.ParseFrom(body), context),
-            "TimeWriteStop" => await service.TimeWriteStop(WriteStopRequest.Parser.ParseFrom(body), context),
             "GetOperation" => await service.GetOperation(OperationRequest.Parser.ParseFrom(body), context),
             "WatchOperation" => await WatchAsync(service, OperationRequest.Parser.ParseFrom(body), context),
             "ReadLog" => await service.ReadLog(LogRequest.Parser.ParseFrom(body), context),

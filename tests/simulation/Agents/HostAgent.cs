@@ -78,11 +78,7 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
 
     protected override void Launch(SimProcess process)
     {
-        // Without elections, that loop only waits, and starting it would shift the timing of every kept round.
-        var service = new ServiceProcess(World, process, services => Register(services, process))
-        {
-            Omits = hosted => hosted is VoterHost && !site.Setup.HoldsElections,
-        };
+        var service = new ServiceProcess(World, process, services => Register(services, process));
         _service = service;
         process.Start(() => RunAsync(service));
     }
@@ -111,7 +107,6 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
             .AddSingleton(new AgentPorts { Grpc = Port, Http = Port + 1 })
             .AddSingleton<StateStore>(new FillableStore(options.StateFolder, Host))
             .AddSingleton<ServerProcess>(new SimServerProcess(options.Database, server))
-            .AddSingleton<DataMark>(new SimMark(options.Database, server))
             .AddSingleton<DiskSpace>(new FillableDisk(server))
             .AddSingleton<HttpClients>(new AgentHttp(site, process))
             .AddSingleton<IDatabase>(database)
@@ -202,13 +197,6 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
                     FreeBytes = server.IsDiskFull ? 0 : Size / 2,
                 },
             ];
-    }
-
-    private sealed class SimMark(DatabaseOptions options, Server server) : DataMark(options)
-    {
-        public override DateTime? Read() => ((WalServer)server).Mark;
-
-        public override void Write(DateTime time) => ((WalServer)server).Mark = time;
     }
 
     private sealed class FillableStore(string folder, Host host) : StateStore(folder)

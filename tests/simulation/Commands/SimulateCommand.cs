@@ -38,11 +38,6 @@ internal sealed class SimulateCommand : Command
         Description = "Skips the seeds of protected clusters.",
     };
 
-    private readonly Option<bool> _elections = new("--elections")
-    {
-        Description = "Lets the agents elect the primary, and skips the seeds of clusters in which they cannot.",
-    };
-
     private readonly Option<bool> _first = new("--first") { Description = "Stops at the first violation." };
     private readonly Option<int[]> _only = new("--only")
     {
@@ -73,7 +68,6 @@ internal sealed class SimulateCommand : Command
             _faults,
             _protected,
             _unprotected,
-            _elections,
             _first,
             _only,
             _vary,
@@ -118,9 +112,8 @@ internal sealed class SimulateCommand : Command
         );
     }
 
-    private int Play(ParseResult arguments, Func<int, Scenario> drawPlain)
+    private int Play(ParseResult arguments, Func<int, Scenario> draw)
     {
-        var draw = arguments.GetValue(_elections) ? seed => drawPlain(seed).WithElections() : drawPlain;
         var engine = arguments.GetValue(_engine);
         var kinds = arguments.GetValue(_faults) ?? [];
         var seeds = arguments.GetValue(_only) is [_, ..] chosen
@@ -160,7 +153,6 @@ internal sealed class SimulateCommand : Command
 
         bool IsWanted(Scenario scenario) =>
             (engine is null || scenario.Setup.Engine == engine)
-            && (scenario.Setup.HoldsElections || !arguments.GetValue(_elections))
             && (kinds.Length == 0 || scenario.Faults.Any(fault => kinds.Contains(fault.Kind)))
             && !arguments.GetValue(scenario.Setup.IsProtected ? _unprotected : _protected);
 

@@ -161,28 +161,6 @@ internal sealed class ServerContracts(Rig rig)
         await rig.CompareAsync();
     }
 
-    public async Task A_candidate_acknowledges_commits_until_the_one_request_that_promotes_it()
-    {
-        await FollowAsync(3, source: 2);
-        await CommitsAsync(1, row: 1);
-        await rig.CompareAsync();
-        await using var session = await rig.OpenAsync(2);
-        session.ExpectReplicas([rig.Key(3)]);
-
-        await Assert.ThrowsAsync<TimeoutException>(() =>
-            session.TryPromoteAtOnceAsync(enablesSemiSync: true, () => throw new TimeoutException(), None)
-        );
-        await CommitsAsync(1, row: 2);
-        await RefusesAsync(2, row: 3);
-
-        await session.StartReplicationAsync(None);
-        Assert.True(await rig.EventuallyAsync(() => rig.HasRowAsync(3, row: 2)));
-        Assert.True(await session.TryPromoteAtOnceAsync(enablesSemiSync: true, () => Task.CompletedTask, None));
-        await CommitsAsync(2, row: 4);
-        rig.Kill(1);
-        await rig.CompareAsync();
-    }
-
     public async Task A_replica_that_is_ahead_of_the_successor_has_diverged()
     {
         await rig.ChangeAsync(2, (session, token) => session.StopReceiverAsync(token));

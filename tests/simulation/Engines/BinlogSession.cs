@@ -44,38 +44,6 @@ internal sealed partial class BinlogSession(BinlogEngine engine, BinlogServer se
         );
     }
 
-    public async Task<bool> TryPromoteAtOnceAsync(
-        bool enablesSemiSync,
-        Func<Task> beforeRequestAsync,
-        CancellationToken cancellationToken
-    )
-    {
-        if (!await RunAsync(() => Server.Receiver.IsConnected && Server.IsApplying, cancellationToken))
-        {
-            return false;
-        }
-        await ChangeAsync("stop the applier", Server.StopApplier, cancellationToken);
-        if (!await RunAsync(() => Server.Relay.All(Server.HasApplied), cancellationToken))
-        {
-            return false;
-        }
-        await Engine.EndFenceRequestsAsync(Key, cancellationToken);
-        await beforeRequestAsync();
-        Server.PromotionSentAt = Engine.World.Now;
-        await ChangeAtOnceAsync(
-            [
-                ("stop replication", StopBoth),
-                ($"semi-sync source = {enablesSemiSync}", () =>
-                    Server.SetSourceEnabled(enablesSemiSync || Server.IsSourceEnabled)
-                ),
-                ("source = none", () => Server.ChangeSource(null)),
-                ("read_only=OFF", () => Server.SetReadOnly(false)),
-            ],
-            cancellationToken
-        );
-        return true;
-    }
-
     public async Task StopReplicationAsync(CancellationToken cancellationToken)
     {
         if (await RunAsync(() => Server.IsReceiving || Server.IsApplying, cancellationToken))

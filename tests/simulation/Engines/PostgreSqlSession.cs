@@ -51,29 +51,6 @@ internal sealed class PostgreSqlSession(PostgreSqlEngine engine, PostgreSqlServe
         }
     }
 
-    public async Task<bool> TryPromoteAtOnceAsync(
-        bool enablesSemiSync,
-        Func<Task> beforeRequestAsync,
-        CancellationToken cancellationToken
-    )
-    {
-        if (await RunAsync(() => !Server.IsStandby || FencedStandbyNames.IsIn(Server.StandbyNames), cancellationToken))
-        {
-            return false;
-        }
-        await Engine.EndFenceRequestsAsync(Key, cancellationToken);
-        await SetSemiSyncSourceAsync(enablesSemiSync, cancellationToken);
-        await SetDefaultReadOnlyAsync(isReadOnly: false, cancellationToken);
-        await beforeRequestAsync();
-        Server.PromotionSentAt = Engine.World.Now;
-        await ChangeAtOnceAsync(
-            [("source = none", () => Server.SetSource(address: null, isStopped: true)), ("promote", Server.Promote)],
-            cancellationToken
-        );
-        await AwaitPromotionAsync(cancellationToken);
-        return true;
-    }
-
     public Task StopWritesAsync(TimeSpan budget, CancellationToken cancellationToken) =>
         SetDefaultReadOnlyAsync(isReadOnly: true, cancellationToken);
 

@@ -94,27 +94,6 @@ internal abstract class SqlSession<TServer> : IAsyncDisposable
     protected Task ChangeAsync(string what, Action change, CancellationToken cancellationToken) =>
         RunAsync(() => Apply(what, change), cancellationToken);
 
-    /// <summary>Sends several changes as one request. The server can fail between two, but does not need the client.</summary>
-    protected Task ChangeAtOnceAsync(
-        IReadOnlyList<(string What, Action Change)> changes,
-        CancellationToken cancellationToken
-    )
-    {
-        return SendAsync<bool>(answer => Continue(0, answer), cancellationToken);
-
-        void Continue(int next, Action<(bool IsOpen, bool Value)> answer)
-        {
-            var result = Execute(() => Apply(changes[next].What, changes[next].Change));
-            if (!result.IsOpen || next == changes.Count - 1)
-            {
-                answer(result);
-                return;
-            }
-            _onTheirWay++;
-            _peer.After(Engine.World.Scheduler.Between(0.2, 3), () => Continue(next + 1, answer));
-        }
-    }
-
     protected Task<T> RunAsync<T>(Func<T> statement, CancellationToken cancellationToken) =>
         SendAsync<T>(answer => answer(Execute(statement)), cancellationToken);
 

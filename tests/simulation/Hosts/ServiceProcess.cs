@@ -39,12 +39,9 @@ internal sealed class ServiceProcess : IHostApplicationLifetime, IDisposable
 
     private IEnumerable<IHostedLifecycleService> Phased => _hosted.OfType<IHostedLifecycleService>();
 
-    /// <summary>Chooses the hosted services that are never started.</summary>
-    public Func<IHostedService, bool> Omits { get; init; } = _ => false;
-
     public async Task StartAsync()
     {
-        _hosted = [.. Services.GetServices<IHostedService>().Where(service => !Omits(service))];
+        _hosted = [.. Services.GetServices<IHostedService>()];
         await ForEachAsync(Phased, service => service.StartingAsync(CancellationToken.None));
         await ForEachAsync(_hosted, service => service.StartAsync(CancellationToken.None));
         IsServing = true;

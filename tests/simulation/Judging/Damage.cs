@@ -36,7 +36,7 @@ internal sealed class Damage(Truth truth)
         }
 
         // Only the agent can reach openGauss, and only the agent votes.
-        var needsAgent = !server.IsResponsive || server is OpenGaussServer || truth.Setup.HoldsElections;
+        var needsAgent = !server.IsResponsive || server is OpenGaussServer || truth.Setup.IsProtected;
         var hangs = server.Process is { IsDead: false, IsStopped: true, IsOnlySignaled: false };
         return !hangs && (!needsAgent || truth.AgentOf(server) is { Listening.IsRunning: true });
     }

@@ -73,7 +73,7 @@ internal sealed class Judge : IDisposable
             }
         }
 
-        if (Truth.Setup.HoldsElections && !await AwaitElectionsAsync())
+        if (Truth.Setup.IsProtected && !await AwaitElectionsAsync())
         {
             return false;
         }

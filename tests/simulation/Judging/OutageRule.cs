@@ -139,7 +139,7 @@ internal sealed class OutageRule(Truth truth, WaitingRule waiting)
         truth.LastCommitAt <= truth.LastServedAt
         && !truth.World.Servers.Exists(truth.WasSentPromotion)
         // A promise cannot be taken back, so only a manager can complete the election.
-        && !(truth.Setup.HoldsElections && truth.Primary.LedTerm is null)
+        && !(truth.Setup.IsProtected && truth.Primary.LedTerm is null)
         && _hearing.HearsAgent(truth.Primary)
         && !_hearing.HearsManager(truth.Primary);
 

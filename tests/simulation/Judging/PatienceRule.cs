@@ -21,6 +21,9 @@ internal sealed class PatienceRule(Truth truth)
         _unavailable += _wasUnavailable ? truth.Now - _lookedAt : TimeSpan.Zero;
         _lookedAt = truth.Now;
         var primary = truth.Primary;
+
+        // A primary that wakes in an earlier term than its successor's has no acknowledger, and takes nothing back.
+        primary = primary.LedTerm < _primary?.LedTerm ? _primary : primary;
         if (primary != _primary)
         {
             Judge(primary);

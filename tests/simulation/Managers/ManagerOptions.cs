@@ -29,7 +29,6 @@ internal static class ManagerOptions
             RecoverMasterClusterFilters = ["*"],
             RecoverIntermediateMasterClusterFilters = ["*"],
             AutoRebuildClusterFilters = setup.RebuildsAutomatically ? ["*"] : [],
-            ElectionClusterFilters = setup.HoldsElections ? ["*"] : [],
             RecoverNonWriteableMaster = setup.ReopensPrimary,
             RecoveryPeriodBlockSeconds = setup.RepeatsFailovers ? 1 : defaults.RecoveryPeriodBlockSeconds,
             IsRecoveryPeriodBlockSet = setup.RepeatsFailovers,

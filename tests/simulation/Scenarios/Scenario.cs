@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 
 namespace Ham4Db.Simulator.Scenarios;
@@ -21,21 +22,17 @@ internal sealed record Scenario(int Seed, Setup Setup, IReadOnlyList<Fault> Faul
     /// <exception cref="JsonException">The file holds no scenario that can be played.</exception>
     public static Scenario Read(string file)
     {
-        var scenario = JsonSerializer.Deserialize<Scenario>(File.ReadAllText(file), Json)
-            ?? throw new JsonException("It holds no scenario.");
+        var document = JsonNode.Parse(File.ReadAllText(file));
+
+        // Earlier releases wrote this setting, for a mechanism that elections have replaced.
+        ((document as JsonObject)?["Setup"] as JsonObject)?.Remove("BackupsLackMark");
+        var scenario = document.Deserialize<Scenario>(Json) ?? throw new JsonException("It holds no scenario.");
         return scenario.FindProblem() is { } problem ? throw new JsonException(problem) : scenario;
     }
 
     /// <summary>The round of a seed or a file.</summary>
     public static Scenario Load(string round) =>
         int.TryParse(round, out var seed) ? ScenarioDrawer.Draw(seed) : Read(round);
-
-    /// <summary>The same round with elections, if its cluster can hold them.</summary>
-    public Scenario WithElections() =>
-        this with
-        {
-            Setup = Setup with { HoldsElections = Setup is { IsProtected: true, Engine: not SimEngine.OpenGauss } },
-        };
 
     public void Write(string file) => File.WriteAllText(file, JsonSerializer.Serialize(this, Indented) + "\n");
 

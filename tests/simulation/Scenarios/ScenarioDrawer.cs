@@ -195,6 +195,6 @@ internal sealed class ScenarioDrawer(Dice dice)
             StartsWritable = setup.IsMySqlFamily && dice.Chance(30),
             SkipsSync = setup.IsMySqlFamily && dice.Chance(15),
         };
-        return weaker.IsProtected ? Weaken(setup) : weaker;
+        return weaker.MeetsConditions ? Weaken(setup) : weaker;
     }
 }

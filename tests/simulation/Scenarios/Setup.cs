@@ -96,18 +96,15 @@ internal sealed record Setup(SimEngine Engine)
     /// <summary>Operators schedule switchovers, rolling restarts and drills, instead of starting them immediately.</summary>
     public bool SchedulesWork { get; init; }
 
-    /// <summary>No agent recognizes a restored primary, as after a reboot, so the managers have to.</summary>
-    public bool BackupsLackMark { get; init; }
-
-    /// <summary>ElectionClusterFilters matches the cluster, so its agents elect the primary.</summary>
-    public bool HoldsElections { get; init; }
-
     public bool IsPlaced => Zones.Count > 0 || StandbyServers > 0;
 
     public bool IsMySqlFamily => Engine is SimEngine.MySql or SimEngine.MariaDb;
 
     /// <summary>Decided here from the definition, not by the product.</summary>
-    public bool IsProtected =>
+    public bool IsProtected => Engine != SimEngine.OpenGauss && MeetsConditions;
+
+    /// <summary>It lacks nothing, unless its engine cannot hold elections.</summary>
+    public bool MeetsConditions =>
         SourceOf.Count(source => source == 0) >= 2
         && HasAgents
         && Waiting == Waiting.Forever
@@ -158,7 +155,7 @@ internal sealed record Setup(SimEngine Engine)
             FaultKind.ForgetServer => IsProtected,
 
             // A forced failover overrides the safeguards that the promise rests on.
-            FaultKind.ForceFailover => !IsProtected,
+            FaultKind.ForceFailover => !MeetsConditions,
             FaultKind.LoseZone => Zones.Count > 0,
             FaultKind.IsolateStandbySite or FaultKind.SwitchSite or FaultKind.LoseSite => StandbyServers > 0,
             FaultKind.Drill => IsPlaced || HostsStore,
@@ -173,7 +170,6 @@ internal sealed record Setup(SimEngine Engine)
             Managers == 1 ? "1 manager" : $"{Managers} managers",
             HostsStore ? "the store on the cluster" : "",
             HasAgents ? "agents" : "no agents",
-            HoldsElections ? "elections" : "",
             IsSupervised ? "watchdogs and restarts" : "",
             HasRouter ? "HAProxy" : "",
             ReportingServer > 0 ? $"db{ReportingServer} only reports" : "",

@@ -17,9 +17,6 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
 
     public bool IsStandby { get; protected set; }
 
-    /// <summary>What the agent reads from ham4db.mark.</summary>
-    public DateTime? Mark { get; set; }
-
     /// <summary>default_transaction_read_only, which survives a restart.</summary>
     public bool IsDefaultReadOnly { get; private set; }
 
@@ -137,7 +134,6 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
     public override Backup TakeBackup()
     {
         var (log, names, isReadOnly) = (Log.ToArray(), StandbyNames, IsDefaultReadOnly);
-        var mark = Setup.BackupsLackMark ? (DateTime?)null : Mark ?? DateTime.MinValue;
         return new(Now, Restore);
 
         void Restore()
@@ -145,7 +141,6 @@ internal abstract class WalServer(World world, Host host, Setup setup) : Server(
             Install(log);
             SetStandbyNames(names);
             IsDefaultReadOnly = isReadOnly;
-            Mark = mark;
         }
     }
 

@@ -31,43 +31,6 @@ public sealed class ContractTests(SharedPlayer shared) : IClassFixture<SharedPla
         await ServerContracts.RunAsync(contract, real);
     }
 
-    // The simulator assumes this, and its network has no proxy with which a contract could show it.
-    [Theory]
-    [MemberData(nameof(Engines))]
-    public async Task A_real_server_completes_a_promotion_whose_manager_has_died(string engine)
-    {
-        var token = TestContext.Current.CancellationToken;
-        await using var rig = await StartAsync(Enum.Parse<SimEngine>(engine), []);
-        await rig.ChangeAsync(3, (session, _) => session.RepointAsync(rig.Key(2), new RepointOptions(), token));
-        await rig.ChangeAsync(3, (session, _) => session.StartReplicationAsync(token));
-        Assert.True(await rig.InsertAsync(1, row: 1));
-        Assert.True(await rig.EventuallyAsync(() => rig.HasRowAsync(3, row: 1)));
-        using var manager = new DyingClient(rig.Key(2).Host, rig.Key(2).Port);
-        await using var candidate = await rig.Engine.OpenSessionAsync(
-            rig.Key(2) with
-            {
-                Port = manager.Port,
-            },
-            Rig.Patience,
-            token
-        );
-
-        await Assert.ThrowsAsync<InstanceUnreachableException>(() =>
-            candidate.TryPromoteAtOnceAsync(enablesSemiSync: true, DieAsync, token)
-        );
-
-        Assert.True(await rig.EventuallyAsync(async () => (await rig.PingAsync(2)).IsWritable == true));
-        Assert.True(await rig.InsertAsync(2, row: 2).WaitAsync(Rig.Patience, token));
-        var promoted = await rig.Engine.ProbeAsync(rig.Key(2), Rig.Patience, token);
-        Assert.True(promoted.Snapshot is { IsReplica: false, SemiSync: { SourceActive: true, ConnectedReplicas: 1 } });
-
-        Task DieAsync()
-        {
-            manager.DieAfterNextRequest();
-            return Task.CompletedTask;
-        }
-    }
-
     // A simulated change of a setting is atomic. A real one that was only written would take effect at any later reload.
     [Fact]
     public async Task A_real_standby_applies_a_setting_whose_manager_has_died()

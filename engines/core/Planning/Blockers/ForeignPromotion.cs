@@ -88,16 +88,6 @@ public sealed record ForeignPromotion(InstanceKey Successor, string Reason)
         return null;
     }
 
-    /// <summary>Whether a replica follows a switchover's candidate, and has received nothing that the old primary lacks.</summary>
-    public static bool IsOnlyMoved(ClusterTopology topology, RecoveryPlan plan, InstanceKey replica) =>
-        topology.SourceOf(replica)?.Key == plan.Candidate
-        && topology.Members.GetValueOrDefault(plan.OldPrimary)
-            is { IsLastCheckValid: true, HoldsProtectedTerm: true } old
-        && InstanceTransactions.Of(topology.Members[replica].Snapshot, errant: null).Held is { } theirs
-        && InstanceTransactions.Of(old.Snapshot, errant: null).Held is { } own
-        && theirs.Kind == own.Kind
-        && own.Contains(theirs);
-
     private static ForeignPromotion Of(InstanceKey key) =>
         new(key, $"{key} was a replica and is a primary now: an operator or another manager has promoted it.");
 }

@@ -174,7 +174,7 @@ static class PolicyObjections
                 $"{old.Key} has never responded to Ham4Db, so its last commits are unknown, and the policy allows no loss. {PromotionGate.Override(old.Key)}"
             );
         }
-        else if (LossEstimate.WhyUncertain(context) is { } why && !IsNothingLeftToWaitFor(context))
+        else if (LossEstimate.WhyUncertain(context) is { } why)
         {
             var isWaiting = !old.IsLastCheckValid || context.Tree.Any(member => !member.IsLastCheckValid);
             var wait = isWaiting ? "Start the servers that are down. " : "";
@@ -191,22 +191,6 @@ static class PolicyObjections
             );
         }
     }
-
-    // Every server has shown all that it has, so a refusal would only prolong the outage. The loss is reported as possible.
-    static bool IsNothingLeftToWaitFor(FailoverContext context) =>
-        (
-            context.IsOldProtectedAndStale
-            || context
-                is {
-                    Policy.IsOldPrimaryReverted: true,
-                    Old: { HoldsProtectedTerm: true, Key.Engine: DatabaseEngine.MySql }
-                }
-        )
-        && context.Topology.SiteOf(context.Old).All(member => member.IsLastCheckValid || member.Key == context.Old.Key)
-        && LossEstimate.FindAbsent(context).Count == 0
-        && new Acknowledgers(context) is var acknowledgers
-        && acknowledgers.FindUntold().Count == 0
-        && acknowledgers.FindKeptDown().Count == 0;
 
     /// <summary>A switchover stops writes, so anything that could prolong that or leave a replica behind is checked first.</summary>
     static IEnumerable<PlanBlocker> Handover(CandidateAssessment candidate)

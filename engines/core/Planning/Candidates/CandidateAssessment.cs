@@ -140,11 +140,6 @@ sealed record CandidateAssessment
             Key.Engine == DatabaseEngine.OpenGauss
                 ? new CatchUpRoute([], held)
                 : CatchUpRoute.Find(Context, Member, held, reachable);
-        if (!route.Reached.Contains(lost))
-        {
-            var wanted = lost.Union(Context.Known(held.Kind).OnReplicas);
-            route = CatchUpRoute.FindPredecessor(Context, Member, held, wanted) ?? route;
-        }
 
         // One that records GTIDs and replicates by position fetches by position too.
         var donor = UsesPositions ? LogPositions.FindDonor(Context, Member) : null;

@@ -22,66 +22,6 @@ sealed record CatchUpRoute(IReadOnlyList<(InstanceKey Source, GtidSet Reached)> 
         return new CatchUpRoute(stops, held);
     }
 
-    /// <summary>
-    /// The route to the previous primary, if its successor has failed before any replica had what it inherited; otherwise
-    /// null. That server must have nothing else, or the fetch would make the candidate diverge from the failed primary.
-    /// </summary>
-    /// <param name="context">The failover.</param>
-    /// <param name="candidate">The candidate.</param>
-    /// <param name="held">What it has.</param>
-    /// <param name="wanted">Everything that the failed primary and its replicas are known to have had.</param>
-    public static CatchUpRoute? FindPredecessor(
-        FailoverContext context,
-        ClusterMember candidate,
-        GtidSet held,
-        GtidSet wanted
-    )
-    {
-        if (
-            context
-                is not {
-                    ChangesSite: false,
-                    Old: { HoldsProtectedTerm: true, Key.Engine: not DatabaseEngine.OpenGauss }
-                }
-            || !GtidSet.TryParse(held.Kind, context.Old.InheritedGtidSet, out var inherited)
-            || !inherited.Contains(wanted.Union(held))
-        )
-        {
-            return null;
-        }
-
-        foreach (
-            var former in context
-                .Topology.SiteOf(context.Old)
-                .Where(member => member.Key != context.Old.Key && IsFrozen(member))
-        )
-        {
-            if (
-                GtidSet.TryParse(held.Kind, former.Snapshot.ExecutedGtidSet, out var offer)
-                && offer.Contains(inherited)
-                && inherited.Contains(offer)
-                && CanServe(context, candidate, held, former, offer)
-            )
-            {
-                return new([(former.Key, offer)], offer);
-            }
-        }
-
-        return null;
-    }
-
-    // PostgreSQL writes WAL unless it is in recovery.
-    static bool IsFrozen(ClusterMember former) =>
-        former
-            is {
-                IsLastCheckValid: true,
-                WasReplacedWithoutLoss: true,
-                InMaintenance: false,
-                LostAtRestart: "",
-                Snapshot: { IsReplica: false, IsReadOnly: true }
-            }
-        && (former.Key.Engine == DatabaseEngine.MySql || former.Snapshot.IsSuperReadOnly);
-
     static (InstanceKey Source, GtidSet Reached)? BestStop(
         FailoverContext context,
         ClusterMember candidate,

@@ -19,14 +19,12 @@ sealed class Acknowledgers
     readonly IReadOnlyList<ClusterMember> _strays;
     readonly ReportedClients _reported;
     readonly ReportedClients _moved;
-    readonly bool _isFinalKnown;
 
     public Acknowledgers(FailoverContext context)
     {
         _old = context.Old;
         _primary = context.Old.Snapshot;
         _desired = context.Topology.Desired;
-        _isFinalKnown = context.Old.FinalGtidSet.Length > 0;
         _direct = [.. context.Tree.Where(context.IsDirect)];
         _strays =
         [
@@ -50,10 +48,7 @@ sealed class Acknowledgers
     /// <summary>Describes each possible acknowledger that is not a reachable member.</summary>
     public IReadOnlyList<string> FindUnreachable()
     {
-        var silent = _direct
-            .Where(member => !member.IsLastCheckValid && MayHaveAcknowledged(member))
-            .Concat(_strays.Where(MayHaveJoined))
-            .ToList();
+        var silent = _direct.Where(member => !member.IsLastCheckValid && MayHaveAcknowledged(member)).ToList();
         var others = NamesStandbys ? FindOthersByName(silent) : FindOthersByCount(silent);
         return [.. silent.Select(member => member.Key.ToString()), .. others];
     }
@@ -96,18 +91,10 @@ sealed class Acknowledgers
                 .Select(member => member.Key),
         ];
 
-    /// <summary>The fenced servers that may have more than any replica. Only their agents respond, which shows no log.</summary>
-    public IReadOnlyList<InstanceKey> FindKeptDown() =>
-        [.. _strays.Where(member => member.IsKeptDown() && MayHaveJoined(member)).Select(member => member.Key)];
-
-    // What a restart has discarded of a known final position is a known loss, and needs no suspicion.
     bool MayForgetAtRestart(ClusterMember member) =>
-        !_isFinalKnown
-        && (
-            _primary.Key.Engine == DatabaseEngine.MySql
-            || !_primary.SemiSync.IsLossless
-            || member.DiscardedGtidSet.Length > 0
-        );
+        _primary.Key.Engine == DatabaseEngine.MySql
+        || !_primary.SemiSync.IsLossless
+        || member.DiscardedGtidSet.Length > 0;
 
     // Whatever its earlier process has acknowledged is in the primary's snapshot, so a loss of that would be known.
     bool WasDownAtLastCheck(ClusterMember member) =>
@@ -146,26 +133,8 @@ sealed class Acknowledgers
         && _desired.Primary == _old.Key
         && _desired.Find(member.Key)?.Seen is { Acknowledges: true };
 
-    // A replica that was gone can return on the primary's side of a partition. Where the primary was seen to crash, that
-    // leaves only the moment since its last probe, which only a protected cluster waits for.
-    bool MayHaveReturned(ClusterMember member) =>
-        (_old.HoldsProtectedTerm || _old.IsSilent) && !(member.DownSince <= _primary.SeenAt + ProbeRound);
-
-    // Its last probe may predate its rejoin or its move to this primary. A rejoining openGauss server acknowledges
-    // commits while it is still fenced, and shows its position only while it runs.
-    bool MayHaveJoined(ClusterMember member) =>
-        _old.HoldsProtectedTerm
-        && !member.HasDeparted
-        && !IsLeftOutByName(member)
-        && !member.IsExcludedByPlan
-        && (!member.IsLastCheckValid || (member.IsKeptDown() && !HasNothingMore(member)))
-        && MayHaveReturned(member);
-
-    // A move adds no standby to a managed list.
-    bool IsLeftOutByName(ClusterMember member) =>
-        _primary.SemiSync.SynchronousStandbyNames.Contains(ManagedStandbyNames.Marker, StringComparison.Ordinal)
-        && member is { IsUnseen: false, Snapshot.SemiSync.StandbyName.Length: > 0 }
-        && !IsWaitedFor(member);
+    // A replica that was gone can return on the primary's side of a partition.
+    bool MayHaveReturned(ClusterMember member) => _old.IsSilent && !(member.DownSince <= _primary.SeenAt + ProbeRound);
 
     // The failover locks such a standby out like any other, and then compares it again.
     bool HasNothingMore(ClusterMember rejoining) =>

@@ -101,9 +101,7 @@ static class LossEstimate
         var waits = ClusterTopology.CommitsWait(old.Snapshot) && old.Snapshot.GroupName.Length == 0;
 
         // A restart has reset the primary's list of replicas, and on MySQL and MariaDB its settings too.
-        var hasForgotten =
-            context.IsOldProtectedAndStale
-            || (waits ? old.LostAtRestart.Length > 0 : old is { HoldsProtectedTerm: true, RestartedReadOnly: true });
+        var hasForgotten = waits && old.LostAtRestart.Length > 0;
         if (hasForgotten && !context.Policy.IsOldPrimaryReverted && FindAbsent(context) is [var absent, ..])
         {
             return $"{absent}, which may hold the only copy of a commit of {old.Key}, cannot be reached";

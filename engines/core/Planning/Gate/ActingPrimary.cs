@@ -67,24 +67,6 @@ public static class ActingPrimary
         return isFollowedByHalf && areRivalsRuledOut ? DemotionVerdict.IsPrimary : DemotionVerdict.InDoubt;
     }
 
-    /// <summary>Another former primary that has what the term has inherited, if the given one lacks it; otherwise null.</summary>
-    public static InstanceKey? FindMoreComplete(ClusterTopology topology, InstanceKey key, string inherited)
-    {
-        var complete = topology
-            .Members.Values.Where(member =>
-                member is { IsDemoted: true, IsLastCheckValid: true, Snapshot.IsReplica: false }
-            )
-            .Where(member => HasAll(member.Snapshot))
-            .ToList();
-        return complete.Exists(member => member.Key == key) ? null : complete.FirstOrDefault()?.Key;
-
-        bool HasAll(InstanceSnapshot server) =>
-            GtidSet.TryParse(server.GtidKind, inherited, out var wanted)
-            && GtidSet.TryParse(server.GtidKind, server.ExecutedGtidSet, out var held)
-            // Inherited WAL can end in a partial record, which a promotion cuts off.
-            && (held.Contains(wanted) || (held as WalSet)?.Timeline > (wanted as WalSet)?.Timeline);
-    }
-
     private static bool HasMore(ClusterMember member, ClusterMember demoted) =>
         member.IsLastCheckValid
         && InstanceTransactions.Of(member.Snapshot, errant: null).Held is { } theirs

@@ -16,17 +16,8 @@ public sealed record InterruptedPromotion(
     /// <summary>The recovery has begun to point a server at its candidate, which may then have acknowledged commits.</summary>
     public bool HasMovedReplicas { get; init; }
 
-    /// <summary>The cluster is protected, so a server without replicas acknowledges no commit.</summary>
-    public bool IsProtected { get; init; }
-
-    /// <summary>The old primary is silent only because its agent has suspended it, so it follows no server.</summary>
-    public bool IsOldSuspended { get; init; }
-
     /// <summary>The process of the old primary when the change began; null if unknown.</summary>
     public FailedProcess? Process { get; init; }
-
-    /// <summary>What the replicas show about a candidate that does not respond; null if they show nothing.</summary>
-    public SilentCandidate? Silent { get; init; }
 
     private List<ClusterMember> Responding => [.. Topology.Members.Values.Where(member => member.IsLastCheckValid)];
 
@@ -78,18 +69,8 @@ public sealed record InterruptedPromotion(
                 : member is { HasDeparted: false, Snapshot: { IsReadOnly: false, IsReplica: false } }
         );
         var promoted = responding.Exists(member => HasKeptRole(member.Snapshot, Plan, Process)) ? [] : Promoted;
-        var silent = promoted.Except(responding.Select(member => member.Key));
-        if (isOperatorsTurn)
-        {
-            return PromotionCourse.Wait;
-        }
-
-        if (promoted.Count > 0 && Silent?.FindProof() is not null)
-        {
-            return PromotionCourse.Complete;
-        }
-
-        if (silent.Any(key => !IsStarved(key) && !(key == Plan.Candidate && Silent?.HasCommittedNothing() == true)))
+        var isAnySilent = promoted.Except(responding.Select(member => member.Key)).Any();
+        if (isOperatorsTurn || isAnySilent)
         {
             return PromotionCourse.Wait;
         }
@@ -104,21 +85,6 @@ public sealed record InterruptedPromotion(
         var isUndoable = !responding.Exists(member => member.Key != Plan.OldPrimary && Topology.IsRival(member));
         return isUndoable ? PromotionCourse.Undo : PromotionCourse.Wait;
     }
-
-    /// <summary>
-    /// Whether a candidate has provably acknowledged no commit, whatever became of its promotion: its commits wait, and
-    /// no server has followed it. The old primary can then keep its role, except on openGauss, whose standbys would
-    /// follow the candidate as readily.
-    /// </summary>
-    public bool IsStarved(InstanceKey candidate) =>
-        IsProtected
-        && candidate.Engine != DatabaseEngine.OpenGauss
-        && (!HasMovedReplicas || Responding.Exists(member => member.Key == candidate && IsOvertaken(member)))
-        && Plan is { Kind: RecoveryKind.DeadPrimary, UsesSemiSync: true }
-        && Topology.ReplicasOf(candidate).Count == 0
-        && Topology.Members.Values.All(member =>
-            member.IsLastCheckValid || member.Key == candidate || (IsOldSuspended && member.Key == Plan.OldPrimary)
-        );
 
     private bool IsOvertaken(ClusterMember candidate) =>
         candidate.Snapshot.IsReadOnly

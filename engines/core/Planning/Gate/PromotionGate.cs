@@ -70,18 +70,10 @@ public static class PromotionGate
     public static PlanBlocker? CheckLivingPrimary(ClusterTopology topology, ClusterMember primary, GatePolicy policy)
     {
         var witnesses = Witnesses.OfRole(topology, primary);
-        var isProtected = primary.HoldsProtectedTerm;
-        var missing = policy.IsWithoutStore && isProtected ? FindNonFollowers(topology, primary) : witnesses.Missing;
-        var mayHaveRival = policy.IsWithoutStore switch
-        {
-            false => missing.Count >= witnesses.Majority,
+        var missing = witnesses.Missing;
 
-            // A promoted server cannot commit without an acknowledger. The store may need this primary to return.
-            true when isProtected => CanCommitTogether(missing, primary.Placement),
-
-            // A manager without the store does not know which replicas the others count: any one may have been promoted.
-            true => missing.Count > 0,
-        };
+        // A manager without the store does not know which replicas the others count: any one may have been promoted.
+        var mayHaveRival = missing.Count >= (policy.IsWithoutStore ? 1 : witnesses.Majority);
         if (policy.RequiresMajority && mayHaveRival)
         {
             return new(
@@ -102,7 +94,7 @@ public static class PromotionGate
     {
         // The settings of a fenced primary no longer show whether its commits waited.
         var outage = new PrimaryOutage { RanUnseen = primary.Snapshot.IsReadOnly };
-        return primary.RestartedReadOnly || primary.HoldsProtectedTerm ? null : CheckLoss(primary, outage, policy);
+        return primary.RestartedReadOnly ? null : CheckLoss(primary, outage, policy);
     }
 
     /// <summary>Why a primary that responds to pings but not to probes must not be replaced yet; null if it may be.</summary>
@@ -113,31 +105,6 @@ public static class PromotionGate
     public static bool NeedsReplicasToCommit(ClusterMember primary, PrimaryOutage outage) =>
         primary.Snapshot.SemiSync.TimeoutMilliseconds is 0 or >= LossEstimate.ShortestSafeTimeout
         && AlwaysWaited(primary, outage);
-
-    private static bool CanCommitTogether(IReadOnlyList<InstanceKey> servers, Placement? placement) =>
-        servers.Any(source =>
-            servers.Any(replica => replica != source && placement?.Excludes(replica, source) != true)
-        );
-
-    // Members that respond count too, because they may have moved to a successor that this manager does not know of.
-    // A diverged former primary follows no server until it is rebuilt, which needs a writable primary.
-    private static IReadOnlyList<InstanceKey> FindNonFollowers(ClusterTopology topology, ClusterMember primary) =>
-        [
-            .. topology
-                .SiteOf(primary)
-                .Where(member => member.Key != primary.Key && !member.HasDeparted)
-                .Where(member =>
-                    member
-                        is not {
-                            IsLastCheckValid: true,
-                            IsDiverged: true,
-                            Snapshot: { IsReadOnly: true, IsReplica: false }
-                        }
-                )
-                .Where(member => !member.IsLastCheckValid || !topology.IsDescendantOf(member.Key, primary.Key))
-                .Select(member => member.Key),
-            .. topology.FindAbsentMembers(),
-        ];
 
     // A successor that is restored from an older backup follows its predecessor again, but lacks its own commits.
     private static PlanBlocker? CheckTerm(ClusterMember primary) =>

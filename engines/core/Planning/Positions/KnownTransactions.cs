@@ -20,7 +20,7 @@ sealed class KnownTransactions
         var none = GtidSet.Empty(kind);
         GtidSet SoundOf(ClusterMember member) =>
             context.TransactionsOf(member).Sound is not { } sound || sound.Kind != kind ? none
-            : member.Key == context.Old.Key ? StarvedPrimary.FindAcknowledged(context, sound)
+            : member.Key == context.Old.Key ? FindAcknowledged(context.Old, sound)
             : sound;
 
         var walk = new GtidSet[context.Tree.Count];
@@ -43,16 +43,12 @@ sealed class KnownTransactions
         Reachable = context.Old.IsLastCheckValid ? _from[0].Union(SoundOf(context.Old)) : _from[0];
         var discarded = context
             .Tree.Select(m => m.DiscardedGtidSet)
-            .Append(context.Old.FinalGtidSet)
             .Select(text => GtidSet.TryParse(kind, text, out var set) ? set : none);
         _lost.Add((DateTimeOffset.MinValue, discarded.Aggregate(none, (all, set) => all.Union(set))));
         foreach (
             var member in context
                 .Tree.Append(context.Old)
-                .Where(m =>
-                    m.Key == context.Old.Key
-                    || (!m.IsLastCheckValid && !context.IsBystander(m) && !IsOnlyAhead(context, m))
-                )
+                .Where(m => m.Key == context.Old.Key || (!m.IsLastCheckValid && !context.IsBystander(m)))
                 .OrderBy(m => m.Snapshot.SeenAt)
         )
         {
@@ -79,11 +75,13 @@ sealed class KnownTransactions
     public GtidSet OnLostBefore(ClusterMember candidate) =>
         _lost.FindLast(l => l.SeenAt <= candidate.Snapshot.SeenAt).Set;
 
-    // A replica that may not acknowledge can be ahead of those that may, but only with commits that still wait.
-    static bool IsOnlyAhead(FailoverContext context, ClusterMember member) =>
-        context is { Old.HoldsProtectedTerm: true, ChangesSite: false }
-        && !member.MayAcknowledge(context.Old)
-        && LossEstimate.WhyUncertain(context) is null;
+    // A restored primary's new WAL reuses the positions of what it lost. A standby that has acknowledged any of it speaks for itself.
+    static GtidSet FindAcknowledged(ClusterMember old, GtidSet logged) =>
+        logged is WalSet
+        && old is { LostAtRestart.Length: > 0, Snapshot.SemiSync.GoesOnAlone: false }
+        && ClusterTopology.CommitsWait(old.Snapshot)
+            ? GtidSet.Empty(logged.Kind)
+            : logged;
 
     // The tree comes nearest tier first, so that a source has its place before its replicas.
     static Dictionary<InstanceKey, (int From, int To)> Places(FailoverContext context)

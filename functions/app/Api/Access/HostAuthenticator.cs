@@ -38,6 +38,7 @@ internal sealed class HostAuthenticator(Ham4DbOptions options) : IAuthenticator
 
         var outcome = host switch
         {
+            // An agent leaves its elections when it reads "was removed".
             { RemovedAt: not null } => Authentication.Refused(
                 $"{host.Name} was removed. It can join again with a new token."
             ),

@@ -143,14 +143,12 @@ internal sealed class WriteLeases(
         };
     }
 
-    // A failover tells the agents before it stops a receiver, so they know what a missing manager has begun.
+    // Under elections, a replaced primary that wakes has no acknowledger, so the copy may lag.
     private async Task<bool> IsTermCurrentAsync(DirectoryEntry primary, CancellationToken cancellationToken)
     {
         var state = await store.States.GetAsync(primary.ClusterId, cancellationToken);
-        return state.Term is { IsProtected: true }
-            && await copies.ReadFromMajorityAsync(primary.ClusterId, state) is { ActiveRecovery: null } copy
-            && copy.Term?.Key == primary.Key
-            && copy.FindUnsettled() is null;
+        return state.HoldsElections()
+            && (await copies.ReadFromMajorityAsync(primary.ClusterId, state))?.Term?.Key == primary.Key;
     }
 
     // A suspended server cannot rejoin, and the store may be waiting for it to acknowledge its successor's commits, or

@@ -85,10 +85,11 @@ public sealed partial class AutoRebuild(
                 continue;
             }
 
-            var (plan, record) = await planning.PlanAsync(
-                id.ClusterId,
-                new(member.Key, RebuildMode.Rebuild, IsConfirmed: true),
-                context.CancellationToken
+            var copy = new RebuildRequest(member.Key, RebuildMode.Rebuild, IsConfirmed: true);
+            var (plan, record) = await (
+                MayRewind(state, member)
+                    ? planning.PlanRewindAsync(topology, member.Key, context.CancellationToken)
+                    : planning.PlanAsync(id.ClusterId, copy, context.CancellationToken)
             );
             if (plan.Refusals.Count == 0)
             {
@@ -99,6 +100,12 @@ public sealed partial class AutoRebuild(
         }
         return null;
     }
+
+    // The agent takes a base backup instead unless its server's log shares a term with the primary's.
+    private static bool MayRewind(ClusterState state, ClusterMember member) =>
+        member is { IsUnderElections: true, Key.Engine: DatabaseEngine.PostgreSql }
+        && state.Demoted.FirstOrDefault(demoted => demoted.Key == member.Key) is { } demotion
+        && !state.Rebuilds.Any(tried => tried.Request.Instance == member.Key && tried.StartedAt >= demotion.At);
 
     private static IEnumerable<ClusterMember> FindDiverged(
         ClusterState state,

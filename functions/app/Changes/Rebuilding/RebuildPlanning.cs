@@ -72,6 +72,27 @@ public sealed class RebuildPlanning(
         return (plan, record);
     }
 
+    /// <summary>The same for a rewind of a PostgreSQL member, which needs no donor and no space for a copy.</summary>
+    public async Task<(RebuildPlan Plan, RebuildRecord Record)> PlanRewindAsync(
+        ClusterTopology topology,
+        InstanceKey key,
+        CancellationToken cancellationToken
+    )
+    {
+        var (plan, record) = await PlanAsync(topology.ClusterId, new(key, RebuildMode.Export), cancellationToken);
+        var reasons = await WhyUnsafeAsync(topology, key, cancellationToken);
+        return (
+            plan with
+            {
+                Refusals = [.. plan.Refusals, .. reasons],
+            },
+            record with
+            {
+                Request = new(key, RebuildMode.Rebuild, IsConfirmed: true),
+            }
+        );
+    }
+
     /// <summary>Why the server's data must stay. This is checked for the plan, and again right before the data is replaced.</summary>
     public async Task<List<string>> WhyUnsafeAsync(
         ClusterTopology topology,

@@ -222,7 +222,7 @@ public sealed class RebuildStep(
     )
     {
         var key = rebuild.Request.Instance;
-        var request = RequestFor(rebuild, Action.Install, rebuild.Primary);
+        var request = RequestFor(rebuild, rebuild.Rewinds() ? Action.Build : Action.Install, rebuild.Primary);
         request.OperationId += rebuild.DonorFailures > 0 ? $"-{rebuild.DonorFailures}" : "";
         var known = await agents.FindOperationAsync(key, request.OperationId, cancellationToken);
         if (known is { Status: not OperationStatus.OperationInterrupted })

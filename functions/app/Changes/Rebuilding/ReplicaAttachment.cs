@@ -48,13 +48,7 @@ public sealed class ReplicaAttachment(
         var topology = await reader.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
         if (RebuildRules.WorkingPrimary(topology)?.Snapshot is not { } primary || primary.Key == key)
         {
-            var state = await store.States.GetAsync(clusterId, cancellationToken);
-            return IsNeededAsCandidate(rebuild, topology, state) && !OwnFetch.HasSkipped(server, rebuild.OwnToFetch)
-                ? rebuild.Finish()
-                : rebuild with
-                {
-                    Progress = "waiting for a primary",
-                };
+            return rebuild with { Progress = "waiting for a primary" };
         }
 
         if (rebuild.OwnToFetch.Length == 0 && OwnFetch.FindMissing(server, primary) is { Length: > 0 } own)
@@ -141,13 +135,10 @@ public sealed class ReplicaAttachment(
             };
     }
 
-    // A reserved server cannot be promoted, and it cannot catch up without a primary.
-    private static bool IsNeededAsCandidate(RebuildRecord rebuild, ClusterTopology topology, ClusterState state) =>
-        rebuild is { Actor: RecoveryRequest.AutomaticActor, Goal: not null }
-        && topology.SourceOf(rebuild.Request.Instance) is { IsLastCheckValid: false, HoldsProtectedTerm: true } source
-        && state.LastRecovery is { Kind: RecoveryKind.DeadPrimary, Plan: { } plan }
-        && plan.OldPrimary == source.Key
-        && plan.Blockers.Any(blocker => blocker.Code == BlockerCode.NoCandidate);
+    // A server that was only discovered is not in the rules yet, so no agent links it.
+    private static bool IsVoter(ClusterTopology topology, InstanceKey key) =>
+        topology.Members.GetValueOrDefault(key) is { IsUnderElections: true } member
+        && (member.IsDemoted || topology.Desired.Find(key) is not null);
 
     private static bool Replicates(InstanceSnapshot server) =>
         server.Replication is { IsRunning: true } or { AwaitsDelay: true };
@@ -181,7 +172,7 @@ public sealed class ReplicaAttachment(
         // An openGauss standby finds its source automatically, and so does a member whose agent votes.
         if (
             key.Engine == DatabaseEngine.OpenGauss
-            || topology.Members.GetValueOrDefault(key) is { IsUnderElections: true }
+            || IsVoter(topology, key)
             || (isAttached && key.Engine == DatabaseEngine.PostgreSql)
         )
         {

@@ -88,7 +88,7 @@ public static class RecoverCluster
         OpenRecoveryResult opened
     )
     {
-        var step = input with { Plan = opened.SoFar?.Plan };
+        var step = input with { Plan = opened.SoFar?.Plan, HasInheritedPlan = true };
         if (step.Plan is null)
         {
             var (result, prepared) = await run.StepAsync<PreparedRecovery>(DurableNames.PrepareSwitchover, input);

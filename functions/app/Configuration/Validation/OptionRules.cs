@@ -102,11 +102,6 @@ internal sealed class OptionRules(
         {
             CheckPattern(nameof(options.AutoRebuildClusterFilters), filter, ClusterFilters.PatternOf(filter));
         }
-        foreach (var filter in options.ElectionClusterFilters)
-        {
-            CheckPattern(nameof(options.ElectionClusterFilters), filter, ClusterFilters.PatternOf(filter));
-        }
-
         foreach (var filter in options.IgnoreOtherManagerClusterFilters)
         {
             CheckPattern(nameof(options.IgnoreOtherManagerClusterFilters), filter, ClusterFilters.PatternOf(filter));

@@ -12,7 +12,7 @@ public sealed partial class ClusterEntity
         var isAdopted = false;
         var decided = await DecideAsync(async state =>
         {
-            isAdopted = TermCopy.IsNewer(copy, state) || TermCopy.Supersedes(copy, state);
+            isAdopted = TermCopy.IsNewer(copy, state);
             if (!isAdopted)
             {
                 return AdoptionTransitions.KeepRules(state, copy);
@@ -47,31 +47,6 @@ public sealed partial class ClusterEntity
     {
         var decided = await DecideAsync(state => ResumeTransitions.BeginAgain(state, request, Now));
         return decided.Term is { } term && term.Key == request.Primary && term.Epoch > request.Epoch ? term.Epoch : 0;
-    }
-
-    /// <summary>Gives the old primary of the running failover a new term.</summary>
-    /// <returns>False when the recovery is no longer the active one.</returns>
-    public async Task<bool> Reinstate(Reinstate undo)
-    {
-        var decided = await DecideAsync(state =>
-            IsOurs(state, undo.Uid) ? UnfinishedTransitions.Reinstate(state, undo.Stranded, Now) : state
-        );
-        return IsOurs(decided, undo.Uid);
-    }
-
-    // Without the store, the other managers take a free lock for an abandoned change until the agents show its end.
-    private async Task TellAgentsAsync(ClusterState state)
-    {
-        if (store.DetachedSince is null || state.Term is not { IsProtected: true, Election: null })
-        {
-            return;
-        }
-
-        var members = TermCopy.MembersOf(state);
-        if (await terms.ReadLatestAsync(Key.ClusterId, state, members, AgentTerms.ReadTimeout) is { } copy)
-        {
-            await terms.CompleteAsync(Key.ClusterId, copy, state, members);
-        }
     }
 
     private async Task PresumeStepsAsync(ClusterState state)

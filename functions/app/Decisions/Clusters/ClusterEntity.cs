@@ -15,7 +15,6 @@ public sealed partial class ClusterEntity(
     ClusterOutbox outbox,
     DetectionHooks detectionHooks,
     ManagerHeartbeats managers,
-    AgentTerms terms,
     Ham4DbOptions options,
     TimeProvider time,
     ILogger<ClusterEntity> logger
@@ -133,12 +132,6 @@ public sealed partial class ClusterEntity(
             }
             var ended = RecoveryGate.EndLeft(state, active, Now);
 
-            // The backup lacks the steps that followed it.
-            if (uid != State.Uid && state.Term is { IsProtected: true })
-            {
-                await PresumeStepsAsync(ended);
-            }
-
             return ended with
             {
                 Outbox = await outbox.AppendAsync(state, ended.LastRecovery!),
@@ -191,7 +184,6 @@ public sealed partial class ClusterEntity(
                 Outbox = await outbox.AppendAsync(state, ended),
             };
         });
-        await TellAgentsAsync(decided);
         if (ended is not null && ended.ClusterId != RecoveryRequest.SelfTestClusterId)
         {
             OutcomeLog.Write(logger, ended);

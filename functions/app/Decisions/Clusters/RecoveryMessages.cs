@@ -122,8 +122,3 @@ public sealed record AcceptPrimary(
         return new(key, epoch, topology.Members[key].Snapshot.ExecutedGtidSet, [.. displaced]);
     }
 }
-
-/// <summary>Gives the old primary of a failover a new term.</summary>
-/// <param name="Uid">The failover that is being undone.</param>
-/// <param name="Stranded">Its candidates that may have lost their source, and have acknowledged no commit.</param>
-public sealed record Reinstate(string Uid, IReadOnlyList<InstanceKey> Stranded);

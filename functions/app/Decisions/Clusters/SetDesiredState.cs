@@ -11,28 +11,13 @@ public sealed record SetDesiredState(DesiredState Desired, long Epoch)
     /// <summary>The newest epoch of the cluster's agents. A new or restored store is behind it, and catches up.</summary>
     public long AgentEpoch { get; init; }
 
-    /// <summary>The members that were found without a role, and are to rejoin.</summary>
-    public IReadOnlyList<DemotedInstance> Strays { get; init; } = [];
-
-    /// <summary>What the term's primary had logged at its last probe; empty if that is unknown.</summary>
-    public string Logged { get; init; } = "";
-
-    /// <summary>The value of <see cref="Logged"/> for an observation.</summary>
-    public static string FindLogged(ClusterState state, ClusterTopology topology) =>
-        state.Term is { } term
-        && topology.Members.GetValueOrDefault(term.Key) is { IsUnseen: false, LostAtRestart: "" } primary
-        && term.Precedes(primary)
-            ? primary.Snapshot.ExecutedGtidSet
-            : "";
-
     /// <summary>The decisions after the change. Another server that was seen as the primary ends any doubt about the role.</summary>
     public ClusterState ApplyTo(ClusterState state) =>
         state with
         {
             Desired = Desired with { Revision = Desired.Revision + 1 },
             Epoch = Math.Max(state.Epoch, AgentEpoch),
-            Term = RaiseFloor(FindTerm(state), state),
-            Demoted = [.. state.Demoted.UnionBy(Strays, demoted => demoted.Key)],
+            Term = FindTerm(state),
             Unsettled = Term is null || Term.Key == state.Term?.Key ? state.Unsettled : null,
         };
 
@@ -52,24 +37,4 @@ public sealed record SetDesiredState(DesiredState Desired, long Epoch)
                 Epoch = promotion.Epoch,
             }
             : Term ?? state.Term;
-
-    // A replica that stops being an acknowledger may have the only other copy of anything that was logged until now.
-    private Term? RaiseFloor(Term? term, ClusterState state)
-    {
-        var isRearranged =
-            Desired.Placement != state.Desired.Placement
-            || state.Desired.Members.Any(entry => Desired.Find(entry.Key) is null || HasStoppedAcknowledging(entry));
-        return isRearranged && Logged.Length > 0 && term is { IsProtected: true } && term.Key == state.Term?.Key
-            ? term with
-            {
-                Inherited = Logged,
-            }
-            : term;
-    }
-
-    // A rule takes effect some time after it is stored.
-    private bool HasStoppedAcknowledging(DesiredMember before) =>
-        Desired.Placement is not null
-        && before.Seen is { Acknowledges: true }
-        && Desired.Find(before.Key)?.Seen is { Acknowledges: false };
 }

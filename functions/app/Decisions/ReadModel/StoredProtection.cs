@@ -9,20 +9,21 @@ internal static class StoredProtection
     /// <summary>A failover and the rejoin of the former primary take less.</summary>
     public static readonly TimeSpan TimeToReturn = TimeSpan.FromMinutes(1);
 
-    /// <summary>The verdict that is shown. A failover goes by the term, so it must have the protection too.</summary>
+    /// <summary>The verdict that is shown. Only the agents' elections protect a cluster.</summary>
     public static ClusterProtection Of(ClusterView view, GlobalSwitch global)
     {
         var protection = Of(view, global, view.Topology, view.Record.Setups);
-        if (view.State.Term is not { IsProtected: true })
+        if (view.State.Term is not { IsProtected: true, Election: { } election } || !election.HasBegun())
         {
-            return protection.IsProtected ? ProtectionVerdict.NotInTerm : protection;
+            return !protection.IsProtected ? protection
+                : view.Record.ElectionObstacle is { } obstacle ? ProtectionVerdict.WithoutElections(obstacle)
+                : ProtectionVerdict.NotInTerm;
         }
 
         return protection with
         {
             IsFailingOver = HasPrimaryFailed(view) && !protection.IsProtected && protection.IsOnlyImpaired(),
-            ElectionTerm = view.State.Term.Election?.Number,
-            ElectionObstacle = view.Record.ElectionObstacle,
+            ElectionTerm = election.Number,
         };
     }
 

@@ -23,15 +23,6 @@ internal static class WriteAccess
         CancellationToken cancellationToken
     )
     {
-        if (grant.CloseUndoAsync is { } closeUndoAsync)
-        {
-            if (await TryPromoteAtOnceAsync(session, grant.Commits, closeUndoAsync, cancellationToken))
-            {
-                return;
-            }
-            await closeUndoAsync();
-            await session.StopReplicationAsync(cancellationToken);
-        }
         if (grant.MayStepDown)
         {
             session.ExpectSwitchover();
@@ -52,24 +43,7 @@ internal static class WriteAccess
         await SetAsync(session, readOnly: false, cancellationToken);
     }
 
-#pragma warning disable RS0030 // These are the calls that the ban leaves.
-    private static async Task<bool> TryPromoteAtOnceAsync(
-        IInstanceSession session,
-        CommitSettings commits,
-        Func<Task> closeUndoAsync,
-        CancellationToken cancellationToken
-    )
-    {
-        if (commits.Waits != true)
-        {
-            return false;
-        }
-
-        // A MySQL replica whose source side is on would block its applier after an undo.
-        await (commits with { Waits = null }).ApplyAsync(session, cancellationToken);
-        return await session.TryPromoteAtOnceAsync(commits.StandbyNames is null, closeUndoAsync, cancellationToken);
-    }
-
+#pragma warning disable RS0030 // This is the call that the ban leaves.
     private static Task SetAsync(IInstanceSession session, bool readOnly, CancellationToken cancellationToken) =>
         session.SetReadOnlyAsync(readOnly, cancellationToken);
 #pragma warning restore RS0030
@@ -88,10 +62,4 @@ internal sealed record WriteGrant(CommitSettings Commits, Func<CancellationToken
 
     /// <summary>A late switchover may take the role of this openGauss primary, which must then not take it back by force.</summary>
     public bool MayStepDown { get; init; }
-
-    /// <summary>
-    /// Ends the time in which an agent can undo the switchover. The server still replicates until then, and is promoted
-    /// with the next request, so that writes return even if this manager fails.
-    /// </summary>
-    public Func<Task>? CloseUndoAsync { get; init; }
 }

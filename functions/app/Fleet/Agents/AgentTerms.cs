@@ -11,7 +11,7 @@ using Ham4Db.Core.Ports;
 namespace Ham4Db.Functions.Fleet;
 
 /// <summary>Stores the term of a protected cluster on its agents, and reads it back. No agent's failure is an error.</summary>
-public sealed class AgentTerms(AgentDirectory agents, AgentClient client, TimeProvider time)
+public sealed class AgentTerms(AgentDirectory agents, AgentClient client)
 {
     // No manager counts this far, and an epoch has to stay exact in JSON.
     private const ulong HighestEpoch = 1UL << 52;
@@ -23,50 +23,45 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client, TimePr
     /// <summary>How long an agent may take to write the term to its disk.</summary>
     public static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(2);
 
-    // Agents that are down must not hold up a failover. The monitor gives them the term later.
-    private static readonly TimeSpan LostAgentTimeout = TimeSpan.FromMilliseconds(250);
-
     private readonly ConcurrentDictionary<string, long> _epochs = new(StringComparer.Ordinal);
-
-    private readonly ConcurrentDictionary<string, long> _askedAt = new(StringComparer.Ordinal);
 
     /// <summary>The newest epoch of a term that an agent of the cluster was seen to keep. It makes no call.</summary>
     public long EpochOf(string clusterId) => _epochs.GetValueOrDefault(clusterId);
 
-    /// <summary>The same, after asking the agents unless their last answers are younger than <paramref name="maxAge"/>.</summary>
-    public async Task<long> ReadEpochAsync(string clusterId, ClusterState state, TimeSpan maxAge)
-    {
-        if (!_askedAt.TryGetValue(clusterId, out var asked) || time.GetElapsedTime(asked) >= maxAge)
-        {
-            await ReadLatestAsync(clusterId, state, TermCopy.MembersOf(state), ReadTimeout);
-        }
-
-        return EpochOf(clusterId);
-    }
-
     /// <summary>Offers the term to the members' agents, and returns as soon as a majority has answered.</summary>
     /// <returns>One task for each member, which tells whether its agent has this term or a newer one.</returns>
-    public Task<IReadOnlyList<Task<bool>>> SaveAsync(
+    public async Task<IReadOnlyList<Task<bool>>> SaveAsync(
         string clusterId,
         ClusterState state,
         IReadOnlyCollection<InstanceKey> members,
         TimeSpan timeout
-    ) => SaveAsync(clusterId, state, members, _ => timeout);
+    )
+    {
+        var (epoch, revision) = TermCopy.VersionOf(state);
+        var term = new KeptTerm
+        {
+            ClusterId = clusterId,
+            Epoch = (ulong)epoch,
+            Revision = (ulong)revision,
+            Content = Pack(TermCopy.Of(state)),
+        };
+        List<Task<bool>> saving =
+        [
+            .. members.Select(async key => await CallAsync(clusterId, key, term, timeout) is not null),
+        ];
 
-    /// <summary>Offers the term before a recovery acts on it, and waits until a majority has it or cannot get it.</summary>
-    /// <param name="clusterId">The cluster.</param>
-    /// <param name="state">The decisions.</param>
-    /// <param name="members">All members.</param>
-    /// <param name="running">The members whose hosts respond. Their agents are awaited even if their disks are slow.</param>
-    public Task PersistAsync(
-        string clusterId,
-        ClusterState state,
-        IReadOnlyCollection<InstanceKey> members,
-        IReadOnlySet<InstanceKey> running
-    ) =>
-        SaveAsync(clusterId, state, members, key =>
-            running.Contains(key) && agents.Find(key) is { IsLive: true } ? WriteTimeout : LostAgentTimeout
-        );
+        var saved = 0;
+        await foreach (var answered in Task.WhenEach(saving))
+        {
+            saved += await answered ? 1 : 0;
+            if (saved * 2 > members.Count)
+            {
+                break;
+            }
+        }
+
+        return saving;
+    }
 
     /// <summary>Offers the term to the members' agents, and tells whether a majority has it or a newer one.</summary>
     public async Task<bool> TrySaveOnMajorityAsync(
@@ -79,17 +74,6 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client, TimePr
         var saving = await SaveAsync(clusterId, state, members, timeout);
         return saving.Count(saved => saved is { IsCompletedSuccessfully: true, Result: true }) * 2 > members.Count;
     }
-
-    /// <summary>Gives the agents the end of a change of the primary, if their copy lacks it.</summary>
-    public Task CompleteAsync(
-        string clusterId,
-        ClusterState copy,
-        ClusterState state,
-        IReadOnlyCollection<InstanceKey> members
-    ) =>
-        TermCopy.IsCompletedBy(copy, state) && !TermCopy.Supersedes(copy, state)
-            ? SaveAsync(clusterId, TermCopy.Succeeding(copy, state), members, ReadTimeout)
-            : Task.CompletedTask;
 
     /// <summary>Reads the term of a server that has no cluster yet; null if its agent shows none that lists it.</summary>
     public async Task<(string ClusterId, ClusterState Copy)?> FindOwnAsync(InstanceKey key) =>
@@ -113,14 +97,6 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client, TimePr
             .Where(pair => pair.Second is not null)
             .ToDictionary(pair => pair.First, pair => Unpack(pair.Second!));
     }
-
-    /// <summary>Reads the latest copy without waiting for a minority of the agents; null if they show none.</summary>
-    public async Task<ClusterState?> ReadLatestAsync(
-        string clusterId,
-        ClusterState state,
-        IReadOnlyCollection<InstanceKey> members,
-        TimeSpan timeout
-    ) => TermCopy.FindLatest(await AskUntilMajorityAsync(clusterId, members, timeout), state);
 
     /// <summary>Reads the newest copy; null unless a majority of its members has answered.</summary>
     public async Task<ClusterState?> ReadFromMajorityAsync(string clusterId, ClusterState state) =>
@@ -163,48 +139,12 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client, TimePr
         }
     }
 
-    private async Task<IReadOnlyList<Task<bool>>> SaveAsync(
-        string clusterId,
-        ClusterState state,
-        IReadOnlyCollection<InstanceKey> members,
-        Func<InstanceKey, TimeSpan> timeoutOf
-    )
-    {
-        var started = time.GetTimestamp();
-        var (epoch, revision) = TermCopy.VersionOf(state);
-        var term = new KeptTerm
-        {
-            ClusterId = clusterId,
-            Epoch = (ulong)epoch,
-            Revision = (ulong)revision,
-            Content = Pack(TermCopy.Of(state)),
-        };
-        List<Task<bool>> saving =
-        [
-            .. members.Select(async key => await CallAsync(clusterId, key, term, timeoutOf(key)) is not null),
-        ];
-
-        var saved = 0;
-        await foreach (var answered in Task.WhenEach(saving))
-        {
-            saved += await answered ? 1 : 0;
-            if (saved * 2 > members.Count)
-            {
-                break;
-            }
-        }
-
-        _askedAt[clusterId] = started;
-        return saving;
-    }
-
     private async Task<Dictionary<InstanceKey, ClusterState?>> AskUntilMajorityAsync(
         string clusterId,
         IReadOnlyCollection<InstanceKey> members,
         TimeSpan timeout
     )
     {
-        var started = time.GetTimestamp();
         Dictionary<InstanceKey, ClusterState?> answers = [];
         var asking = members.Select(async key => (key, await CallAsync(clusterId, key, new KeptTerm(), timeout)));
         await foreach (var answered in Task.WhenEach(asking))
@@ -218,7 +158,6 @@ public sealed class AgentTerms(AgentDirectory agents, AgentClient client, TimePr
                 break;
             }
         }
-        _askedAt[clusterId] = started;
         return answers;
     }
 

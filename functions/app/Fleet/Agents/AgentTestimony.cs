@@ -65,10 +65,6 @@ public sealed class AgentTestimony(
         return (time.GetUtcNow() - agent.SeenAt).Duration() <= outage + allowed;
     }
 
-    /// <summary>Whether the agent still sends heartbeats, and reports that it has suspended its server.</summary>
-    public bool HasSuspended(InstanceKey key) =>
-        ReportOf(key) is { IsSuspended: true } && WasRunning(key, TimeSpan.Zero);
-
     /// <summary>Whether a running agent fences its primary in time once these replicas have stopped following it.</summary>
     public bool FencesWithout(InstanceKey key, IEnumerable<InstanceKey> stopped)
     {

@@ -297,7 +297,7 @@ public sealed class TopologyReader(
         var clock = time.GetClockMark();
         var placed = NamedChannels
             .Place(TermView.WithReverted(members, state))
-            .Select(member => Decide(clock.Align(member), members, state, now))
+            .Select(member => Decide(clock.Align(member), state, now))
             .ToList();
         var decided = SynchronousStandbys.Mark(clusterId, placed);
         var topology = new ClusterTopology(clusterId, decided);
@@ -339,12 +339,7 @@ public sealed class TopologyReader(
         return demoted.ErrantGtidSet is "" ? null : demoted.ErrantGtidSet;
     }
 
-    private static ClusterMember Decide(
-        ClusterMember member,
-        IEnumerable<ClusterMember> members,
-        ClusterState state,
-        DateTimeOffset now
-    )
+    private static ClusterMember Decide(ClusterMember member, ClusterState state, DateTimeOffset now)
     {
         var row = FleetTables.RowKey(member.Key);
         var placement = state.Desired.Placement;
@@ -355,7 +350,7 @@ public sealed class TopologyReader(
                 : (PromotionRule?)null;
         return member with
         {
-            Snapshot = TermView.Granted(member, members, state),
+            Snapshot = TermView.WithRole(member, state),
             IsRebuilding = isRebuilding,
             // The promotion has given it its durability, whatever was suspected while it was still a candidate.
             RanUnseen =
@@ -365,11 +360,8 @@ public sealed class TopologyReader(
             HoldsTerm = state.Term?.Key == member.Key,
             IsUnderElections = state.HoldsElections(),
             IsExpected = member.IsExpected || state.Term?.Key == member.Key,
-            InheritedGtidSet = state.Term?.Key == member.Key ? state.Term.Inherited : "",
-            LostAtRestart = state.HoldsElections() ? "" : TermView.FindLost(member, members, state),
-            FinalGtidSet = TermView.FindFinalSet(member.Key, state),
+            LostAtRestart = state.HoldsElections() ? "" : TermView.RememberedLoss(member, state),
             PredatesTerm = state.Term is { } latest && latest.Key != member.Key && !latest.Precedes(member),
-            IsExcludedByPlan = TermView.IsExcludedByPlan(member, state),
             HoldsProtectedTerm = state.Term is { IsProtected: true } term && term.Key == member.Key,
             HasDeparted = state.Desired.Find(member.Key) is { HasDeparted: true },
             InMaintenance = isRebuilding || state.Maintenance.GetValueOrDefault(row)?.IsActive(now) == true,

@@ -302,6 +302,7 @@ public sealed class ManagerHeartbeats(
             {
                 StartedAt = _started,
                 ReadsUnloggedRows = true,
+                HoldsElections = true,
                 Running = Math.Max(1, Living.Count),
                 IsDiskFull = _isDiskFull,
                 Settings = keys.Digests,

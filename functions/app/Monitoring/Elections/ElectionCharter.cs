@@ -14,27 +14,23 @@ public sealed class ElectionCharter(
     StartThrottle starts,
     BackgroundTasks background,
     FleetStore store,
-    Ham4DbOptions options,
+    ManagerHeartbeats managers,
     Random random
 )
 {
     private static readonly TimeSpan Again = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan AfterRefusal = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan AfterRefusal = TimeSpan.FromSeconds(10);
 
     private Task _running = Task.CompletedTask;
 
-    /// <summary>Why the agents of a chosen cluster do not elect its primary; null if they do, or may be about to.</summary>
+    /// <summary>Why the agents of a cluster that meets the conditions do not elect its primary; null if they do, or may be about to.</summary>
     public string? Obstacle { get; private set; }
 
     /// <summary>Runs after each evaluation, without waiting for the agents.</summary>
     public void Begin(ClusterTopology topology, DurableTaskClient client, CancellationToken cancellationToken)
     {
         var state = cluster.State;
-        var isChosen =
-            options.ElectionClusterFilters.Count > 0
-            && ClusterNames.Of(options, topology).AreChosenBy(options.ElectionClusterFilters);
-        var isAllowed =
-            isChosen && state.Desired.Durability is { Acknowledgers: > 0, WhenTooFew: ShortfallPolicy.Block };
+        var isAllowed = state.Desired.Durability is { Acknowledgers: > 0, WhenTooFew: ShortfallPolicy.Block };
 
         // A cluster that loses its protection during an outage keeps its elections until they have ended that outage.
         var isClosed = topology.Primary is not { IsLastCheckValid: true, Snapshot.IsReadOnly: false };
@@ -44,6 +40,7 @@ public sealed class ElectionCharter(
         // A manager without the shared store may have an outdated desired state.
         var isCurrent =
             store.DetachedSince is null
+            && managers.IsInTouch
             && terms.IsLearned
             && state is { Term: not null, ActiveRecovery: null, ActiveOperation: null };
         var isDue = state.HoldsElections() ? !isWanted : isWanted && IsWhole(state, topology);
@@ -86,9 +83,7 @@ public sealed class ElectionCharter(
                 _ => null,
             }
         );
-        Obstacle = driver.FindLink(topology) is null
-            ? "The configuration names no replication account."
-            : obstacles.FirstOrDefault(obstacle => obstacle is not null);
+        Obstacle = FindOwnObstacle(topology) ?? obstacles.FirstOrDefault(obstacle => obstacle is not null);
         if (Obstacle is null)
         {
             var first = Planner.First(rules, $"{state.Term!.Key}", seen, Guid.Parse(random.NewId())) with
@@ -103,6 +98,13 @@ public sealed class ElectionCharter(
             );
         }
     }
+
+    // A manager of an earlier release would fail over behind the agents' backs.
+    private string? FindOwnObstacle(ClusterTopology topology) =>
+        managers.Living.Concat(managers.Missing).FirstOrDefault(manager => !manager.HoldsElections) is { } outdated
+            ? $"The manager {outdated.Name} runs a release without elections."
+        : driver.FindLink(topology) is null ? "The configuration names no replication account."
+        : null;
 
     // The next pass finds the charter ended, and tells the store.
     private Task<Survey> EndAsync(ClusterState state, ClusterTopology topology)

@@ -21,8 +21,6 @@ public sealed class OutageEvidence(
     // Primaries that go silent within this time of each other are taken for victims of one event.
     private static readonly TimeSpan SameEvent = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan LongestGap = TimeSpan.FromMinutes(1);
-
     // How late a probe can be on a busy manager.
     private static readonly TimeSpan ProbeDelay = TimeSpan.FromSeconds(5);
 
@@ -101,13 +99,10 @@ public sealed class OutageEvidence(
                     && (cluster.State.Term is { IsProtected: true } || store.DetachedSince is not null)
                 ),
             RanUnseen =
-                !IsCoveredByTerm(instance)
-                && (
-                    outage.RanUnseen
-                    || beganUnseen
-                    || instance.Restart.IsSuspected
-                    || !WasProbedUntil(instance, outage.Since)
-                ),
+                outage.RanUnseen
+                || beganUnseen
+                || instance.Restart.IsSuspected
+                || !WasProbedUntil(instance, outage.Since),
             LeaseWitnesses = agents.WasRunning(key, duration + unnoticed) ? agents.WitnessesOf(key) : [],
             FencesItself = agents.WasRunning(key, duration + unnoticed) && agents.FencesWithout(key, answering),
             IsConfirmedDown = outage.IsConfirmedDown && IsOnlyDecider(key, duration, others.Count),
@@ -117,15 +112,6 @@ public sealed class OutageEvidence(
             AwaitsManagers = isUnanswered && duration < FailoverTimeouts.ManagerOpinions,
         };
     }
-
-    /// <summary>
-    /// Whether a protected primary's commits have waited although its last moments were not seen. No failure weakens
-    /// its durability, and only an operator could have, in a gap that is no longer than a manager's restart.
-    /// </summary>
-    public bool IsCoveredByTerm(InstanceProbeState instance) =>
-        cluster.State.Term is { IsProtected: true } term
-        && term.Key == instance.Key
-        && instance.Outage?.QuietSince - instance.ConfirmedAt <= LongestGap;
 
     /// <summary>Asks the agent of a primary that refuses connections whether it is down, if replicas cannot say so.</summary>
     public async Task AskAgentAsync(

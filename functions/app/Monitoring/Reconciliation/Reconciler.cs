@@ -107,34 +107,14 @@ public sealed class Reconciler(
         var term = await LearnTermAsync(record, topology, cancellationToken);
         var orderEpoch = topology.Members.Keys.Max(key => engines.For(key).Control?.EpochOf(key)) ?? 0;
         var agentEpoch = Math.Max(orderEpoch, terms.EpochOf(cluster.Id));
-        var strays = TermLearner.FindStrays(cluster.State, topology).ToList();
-        var hasLearned =
-            !isStored || term != cluster.State.Term || agentEpoch > cluster.State.Epoch || strays.Count > 0;
+        var hasLearned = !isStored || term != cluster.State.Term || agentEpoch > cluster.State.Epoch;
         if (hasLearned && !await DropsMemberAsync(desired, cancellationToken) && starts.May("desired", StoreAgain))
         {
-            var change = new SetDesiredState(desired, cluster.State.Epoch)
-            {
-                Term = term,
-                Logged = SetDesiredState.FindLogged(cluster.State, topology),
-                AgentEpoch = agentEpoch,
-                Strays = strays.ConvertAll(Demote),
-            };
+            var change = new SetDesiredState(desired, cluster.State.Epoch) { Term = term, AgentEpoch = agentEpoch };
             await cluster.SignalAsync(client, ClusterOperations.SetDesiredState, change, cancellationToken);
         }
 
         return isStored;
-
-        DemotedInstance Demote(ClusterMember stray) =>
-            new()
-            {
-                Key = stray.Key,
-                RecoveryUid = random.NewId(),
-                At = time.GetUtcNow(),
-                Successor = topology.Primary!.Key,
-                IsStranded = stray.RestartedWithoutSource,
-                WasProtected = true,
-                MayHaveCommitted = true,
-            };
     }
 
     // A member that was just taken from the agents' term is in the store before this monitor has loaded it.

@@ -23,8 +23,8 @@ internal static class TermLearner
             return term;
         }
 
-        // A fenced openGauss is down too, although its agent responds, and shows none of its settings.
-        if (topology.Members.GetValueOrDefault(term.Key)?.IsKeptDown() == true)
+        // The settings of a server that is down are a guess, and elections are needed most while it is.
+        if (state.HoldsElections() && topology.Members.Values.Any(member => !member.IsLastCheckValid))
         {
             return term;
         }
@@ -34,62 +34,6 @@ internal static class TermLearner
                 protection.IsProtected
                 || (term.IsProtected && protection.IsOnlyImpaired() && !CommitsAlone(topology, term)),
         };
-    }
-
-    /// <summary>
-    /// The members of a protected cluster that a restart has left without a source.
-    /// A restored server or a restored store causes that. They rejoin like former primaries.
-    /// </summary>
-    public static IEnumerable<ClusterMember> FindStrays(ClusterState state, ClusterTopology topology)
-    {
-        if (
-            state is not { ActiveOperation: null, Term: { IsProtected: true, Election: null } term }
-            || topology.Primary?.Key != term.Key
-        )
-        {
-            return [];
-        }
-
-        var primary = topology.Members[term.Key].Snapshot;
-        var isWorking = TrafficRoles.Observed(topology, state) == term.Key;
-        var leftAt = state.LastRecovery is { } last && last.Epoch == term.Epoch ? last.StartedAt : term.At;
-        return topology
-            .Members.Values.Where(member => (isWorking && IsClosedStray(member)) || IsRestoredPrimary(member))
-            .Where(member =>
-                member
-                    is {
-                        IsLastCheckValid: true,
-                        InMaintenance: false,
-                        Downtime: null or { Reason: Downtime.LostInRecovery }
-                    }
-            )
-            .Where(member => !member.IsDemoted && member.Key != term.Key && term.Precedes(member));
-
-        bool IsClosedStray(ClusterMember member) =>
-            !member.HasDeparted
-            && (
-                member.RestartedReadOnly
-                || member.RestartedWithoutSource
-                || HasForgottenRejoin(member)
-                || WasReset(member)
-            );
-
-        // A rebuild that was lost with the store has installed a copy, and has not given it a source.
-        bool WasReset(ClusterMember member) =>
-            state.Desired.Find(member.Key) is { WasInterrupted: true }
-            && member is { Key.Engine: DatabaseEngine.MySql, Snapshot: { IsReadOnly: true, IsReplica: false } };
-
-        // No probe has seen it as a replica, so its restart shows no change of its role.
-        bool HasForgottenRejoin(ClusterMember member) =>
-            state.Desired.Find(member.Key) is { WasDemoted: true }
-            && member is { Key.Engine: DatabaseEngine.MySql, Snapshot: { IsReadOnly: true, IsReplica: false } }
-            && member.FindStart() > leftAt;
-
-        // This observation takes any writable server for departed, so the stored state decides.
-        bool IsRestoredPrimary(ClusterMember member) =>
-            state.Desired.Find(member.Key) is not { HasDeparted: true }
-            && Departures.IsAlone(topology, member)
-            && OlderState.IsOnAbandonedTimeline(member, primary, leftAt);
     }
 
     // No failure leads to this, because a server gets its durability before it gets writes.
@@ -109,7 +53,6 @@ internal static class TermLearner
                 ? term with
                 {
                     Key = key,
-                    Inherited = key == term.Key ? term.Inherited : FindInherited(state, key),
                     Process = writer.Snapshot.StartedAt,
                     IsClosed = false,
                     OwedSince = null,
@@ -127,17 +70,6 @@ internal static class TermLearner
             && !term.OwesWritesTo(holder.Snapshot);
         return isOperatorsChoice ? term with { IsClosed = true, OwedSince = null } : term;
     }
-
-    // The candidate of an unfinished failover can be seen writable before that failover is resumed.
-    private static string FindInherited(ClusterState state, InstanceKey key) =>
-        state.LastRecovery is { Kind: RecoveryKind.DeadPrimary } failover
-        && state.Demoted.FirstOrDefault(demoted =>
-            demoted.Key == state.Term?.Key && demoted.RecoveryUid == failover.Uid
-        )
-            is { WasProtected: true } old
-        && old.Successor == key
-            ? old.PromotedAt
-            : "";
 
     private static bool IsCurrent(ClusterMember member, Term term) =>
         member.IsLastCheckValid

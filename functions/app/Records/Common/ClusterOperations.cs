@@ -37,7 +37,6 @@ public static class ClusterOperations
     public const string Refuse = "Refuse";
     public const string RegisterPromotionRule = "RegisterPromotionRule";
     public const string RegisterVirtualName = "RegisterVirtualName";
-    public const string Reinstate = "Reinstate";
     public const string ReportRejoin = "ReportRejoin";
     public const string ReturnRole = "ReturnRole";
     public const string SetAlias = "SetAlias";

@@ -6,7 +6,7 @@ using Ham4Db.Functions.Fleet;
 namespace Ham4Db.Functions.Work;
 
 /// <summary>Finds the change of a cluster that a pause would interrupt.</summary>
-internal sealed class RunningWork(FleetStore store, AgentTerms terms, Ham4DbOptions options)
+internal sealed class RunningWork(FleetStore store, Ham4DbOptions options)
 {
     /// <returns>The change, and whether it usually ends within seconds; null for none.</returns>
     public async Task<(string Description, bool IsBrief)?> FindAsync(string clusterId)
@@ -27,12 +27,7 @@ internal sealed class RunningWork(FleetStore store, AgentTerms terms, Ham4DbOpti
     public async Task<string?> FindRecoveryAsync(string clusterId)
     {
         var state = await store.States.GetAsync(clusterId, CancellationToken.None);
-        var copy =
-            state.TermRevision > 0
-                ? await terms.ReadLatestAsync(clusterId, state, TermCopy.MembersOf(state), AgentTerms.ReadTimeout)
-                : null;
-        var unknown = copy is not null && TermCopy.HasUnknownChange(copy, state) ? copy.ActiveRecovery : null;
-        return (state.ActiveRecovery ?? unknown) is { } recovery
+        return state.ActiveRecovery is { } recovery
             ? $"Recovery {recovery.Uid} of {recovery.Failed} is running."
             : null;
     }

@@ -29,7 +29,7 @@ internal sealed class DesiredChanges(FleetStore store, TopologyReader reader, Ti
                 caller.Client,
                 clusterId,
                 ClusterOperations.SetDesiredState,
-                new SetDesiredState(desired, state.Epoch) { Logged = SetDesiredState.FindLogged(state, topology) },
+                new SetDesiredState(desired, state.Epoch),
                 cancellationToken
             );
             if (isSet)

@@ -505,8 +505,6 @@ export interface components {
              * @description The latest term that its agents have elected; absent if its managers choose the primary.
              */
             electionTerm?: null | number;
-            /** @description Why its agents hold no elections, although the configuration asks for them; absent otherwise. */
-            electionObstacle?: null | string;
         };
         /** @description Rules of analysis and planning that are in force for a cluster. */
         ClusterRules: {
@@ -810,7 +808,7 @@ export interface components {
             standbyNames?: string;
             /** @description The primary on which the durability was last in force. */
             confirmedOn?: components["schemas"]["InstanceKey"] | null;
-            /** @description The latest PostgreSQL primary that listed every standby; null if an operator has left one out. */
+            /** @description Only earlier releases set this, to the latest PostgreSQL primary that listed every standby. */
             allListedOn?: components["schemas"]["InstanceKey"] | null;
             /** @description The Restarts of that primary at the time; null since too few replicas could acknowledge. A weaker setting is an operator's decision only if this still matches. */
             confirmedAtRestart?: null | number;
@@ -2623,7 +2621,7 @@ export interface components {
             semiSyncSafety?: components["schemas"]["SemiSyncSafety"] | null;
             /** @description The synchronous_standby_names that the placement requires on the new primary; null if it has no say. */
             standbyNames?: null | string;
-            /** @description The standbys that are added to the new primary's own synchronous_standby_names if it lacks them. */
+            /** @description Only earlier releases set this, to the standbys that they added to the new primary's synchronous_standby_names. */
             listedStandbys?: string[];
             /** @description The site to which the primary moves; null if it stays at its own. */
             site?: null | string;

@@ -44,7 +44,7 @@ export const verdict = (state: HealthState, code: string, description = ''): Pic
 export const cluster = (change: Partial<ClusterSummary> = {}): ClusterSummary => ({
   clusterId: 'c1', name: 'db1:3306', alias: 'shop', domain: '', primary: key('db1'), durability: 'asynchronous', instances: 3, instancesWithProblems: 0, lagSeconds: null,
   findings: [], outlook: { candidate: key('db2'), blockers: [], blocksCommits: false }, answers: [], isRecovering: false, probedAt: null, isStale: false, pause: null, failoverHold: null,
-  health: { state: 'healthy', reasons: [], isFailoverReady: true }, protection: { isProtected: true, lacks: [], isFailingOver: false, electionTerm: null, electionObstacle: null }, ...change,
+  health: { state: 'healthy', reasons: [], isFailoverReady: true }, protection: { isProtected: true, lacks: [], isFailingOver: false, electionTerm: null }, ...change,
 });
 
 export const detail = (change: Partial<ClusterSummary> = {}): ClusterDetail =>

@@ -11,7 +11,7 @@ const request = { action: 'protect', hosts: ['db1', 'db2'] };
 const running = setup({ action: 'protect', state: 'running', message: 'Restarting db2.' });
 
 function clusterPage({ alias = 'shop', isProtected = false }, responses: Record<string, unknown> = {}) {
-  const detail = healthy({ alias, protection: { isProtected, lacks: [], isFailingOver: false, electionTerm: null, electionObstacle: null } });
+  const detail = healthy({ alias, protection: { isProtected, lacks: [], isFailingOver: false, electionTerm: null } });
   return show(<><ProtectionButton detail={detail} /><ActionsMenu detail={detail} /><ShownSetup /></>, {
     'GET /hosts': { isEnabled: true, hosts: [host('db1')] },
     'POST /setups/shop?dryRun=true': setup({ action: 'protect' }),

@@ -41,16 +41,6 @@ internal sealed class AcceptPrimaryEndpoints(
 
         var topology = await reader.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
         EnsureOnlyWriter(topology, key);
-        if (
-            state.Term is { IsProtected: true } term
-            && ActingPrimary.FindMoreComplete(topology, key, term.Inherited) is { } better
-        )
-        {
-            throw OperationException.Refused(
-                $"{key} lacks commits that {better} has. Run 'ham4db accept-primary {better}', or give them up with 'ham4db forget {better}'."
-            );
-        }
-
         var accept = AcceptPrimary.Of(topology, key, state.Epoch);
         var view = new AcceptedPrimaryView(
             key,

@@ -57,7 +57,7 @@ internal sealed record RecoveryPlanView
     /// <summary>The synchronous_standby_names that the placement requires on the new primary; null if it has no say.</summary>
     public string? StandbyNames { get; init; }
 
-    /// <summary>The standbys that are added to the new primary's own synchronous_standby_names if it lacks them.</summary>
+    /// <summary>Only earlier releases set this, to the standbys that they added to the new primary's synchronous_standby_names.</summary>
     public IReadOnlyList<string> ListedStandbys { get; init; } = [];
 
     /// <summary>The site to which the primary moves; null if it stays at its own.</summary>

@@ -102,7 +102,10 @@ public sealed class ElectPrimary(
         {
             // The rules of a site switch must not be applied by a renewal under the old primary.
             intent = intent with { SwitchTo = $"{plan.Candidate}" };
-            await (isDue ? switchovers.PauseAsync(input, topology, newest, cancellationToken) : Task.CompletedTask);
+
+            // The manager that made the plan may have used up the budget, so another only completes its pause.
+            var pauses = isDue && !input.HasInheritedPlan;
+            await (pauses ? switchovers.PauseAsync(input, topology, newest, cancellationToken) : Task.CompletedTask);
         }
         else if (
             isDue
@@ -233,6 +236,8 @@ public sealed class ElectPrimary(
     private static string Explain(Decision decision, Survey seen, Intent intent, RecoveryStepInput input) =>
         decision switch
         {
+            Keep when input.HasInheritedPlan =>
+                $"The switchover was interrupted. {input.Request.Primary} accepts writes again.",
             Keep when input.Plan?.Candidate is { } candidate =>
                 $"{candidate} did not catch up within the budget. {input.Request.Primary} accepts writes again.",
             Keep => $"{input.Request.Primary} still leads; nothing was changed.",

@@ -16,11 +16,9 @@ public sealed class FailoverProtocol(
     FailoverPlanning planning,
     PromotionChecks checks,
     PromotionOutcomes promotions,
-    SilentCandidates silent,
     PrimaryAnnouncer announcer,
     WriteFence fence,
     RepointReplicas replicas,
-    LateArrivals late,
     CommitLockRelease commitLock,
     EngineRegistry engines,
     EpochSessionFactory sessions,
@@ -102,7 +100,7 @@ public sealed class FailoverProtocol(
         await promotions.PresumeLostStepsAsync(input, cancellationToken);
         for (var attempt = 1; ; attempt++)
         {
-            // 5. Lock the servers again. That gives the plan to the agents, so that any manager can finish it.
+            // 5. Lock the servers again, because another manager may be continuing this recovery.
             await using var claim = primaryLock.Begin(
                 input.Ticket,
                 doubtful,
@@ -111,11 +109,6 @@ public sealed class FailoverProtocol(
             );
             try
             {
-                if (await silent.TryCompleteAsync(input, claim, cancellationToken) is { } completed)
-                {
-                    return completed;
-                }
-
                 var xid = await MakePrimaryAsync(input, claim, cancellationToken);
                 return await RestoreCommitsAsync(input, xid, context);
             }
@@ -196,10 +189,6 @@ public sealed class FailoverProtocol(
 
         // 10. Repoint the replicas in this activity, because the first commit waits for one of them.
         var repointed = await TryRepointAsync(input, context);
-        if (repointed is not { Errors: [] } && await promotions.IsLostAloneAsync(input, context.CancellationToken))
-        {
-            return PromotionResult.Of(StepResult.Unknown($"{candidate} failed before any replica could follow it."));
-        }
 
         // 11. Release any lock that blocks commits. The orchestration then verifies a commit, and stores the new term.
         await commitLock.RunAsync(input.Ticket, candidate, context.CancellationToken);
@@ -216,7 +205,7 @@ public sealed class FailoverProtocol(
     {
         try
         {
-            return await replicas.RunAsync(await late.LeaveBehindAsync(input, context.CancellationToken), context);
+            return await replicas.RunAsync(input, context);
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {

@@ -188,18 +188,8 @@ public sealed class FailureCheck(
             return seen.Refuse($"{blocker.Reason} Nothing was changed.");
         }
 
-        return seen.Plan.IsExecutable || IsolatesWhileWaiting(request, seen)
-            ? null
-            : seen.Refuse(seen.Plan.ExplainBlockers());
+        return seen.Plan.IsExecutable ? null : seen.Refuse(seen.Plan.ExplainBlockers());
     }
-
-    // A standby that reconnects to a stale primary overwrites its WAL, so it must be cut off while another is missing.
-    private static bool IsolatesWhileWaiting(RecoveryRequest request, FailureObservation seen) =>
-        request is { Code: AnalysisCode.OutdatedPrimary, IsReverted: false, Primary.Engine: DatabaseEngine.PostgreSql }
-        && seen.Plan.Candidate is not null
-        && seen.Plan.Blockers.All(blocker => blocker.Code == BlockerCode.UnreachableSibling)
-        && seen.Topology.Members[seen.Plan.OldPrimary].HoldsProtectedTerm
-        && seen.Topology.ReplicasOf(seen.Plan.OldPrimary).Any(Witnesses.CannotConnect);
 
     private static StepResult VerifyDead(FailureObservation seen, InstanceKey failed)
     {

@@ -109,31 +109,9 @@ public sealed class OldPrimaryReturn(
     {
         var plan = input.Plan!;
         var returned = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.ReturnedWritable, cancellationToken);
-        return
-            returned.Contains(plan.OldPrimary)
-            && plan.Loss.Verdict == LossVerdict.None
-            && !await WasStarvedAsync(input.Request, cancellationToken)
+        return returned.Contains(plan.OldPrimary) && plan.Loss.Verdict == LossVerdict.None
             ? $"{plan.OldPrimary} was writable again during the failover: acknowledged transactions may be lost."
             : null;
-    }
-
-    // A protected primary that has only paused still waits for its replicas, whose receivers stay stopped until a restart.
-    private async Task<bool> WasStarvedAsync(RecoveryRequest request, CancellationToken cancellationToken)
-    {
-        var topology = await reader.ProbeAsync(
-            request.ClusterId,
-            FailoverTimeouts.Probe,
-            dead: null,
-            cancellationToken
-        );
-        return topology.Members.Values.Any(member => member.HoldsProtectedTerm)
-            && request.Process is { } failed
-            && topology.Members.GetValueOrDefault(request.Primary) is { IsLastCheckValid: true } old
-            && old.Snapshot.StartedAt == failed.StartedAt
-            && request.Replicas.All(key =>
-                topology.Members.GetValueOrDefault(key) is { IsLastCheckValid: true } replica
-                && replica.FindStart() < request.NoticedAt
-            );
     }
 
     /// <summary>Whether the monitor's latest probe of the old primary succeeded.</summary>

@@ -15,7 +15,6 @@ public sealed class PromotionChecks(
     CandidateCatchUp catchUp,
     OldPrimaryReturn oldPrimary,
     ReplayCheck replay,
-    LateArrivals late,
     TimeProvider time
 )
 {
@@ -181,7 +180,7 @@ public sealed class PromotionChecks(
 
         if (wasBegun)
         {
-            await late.EnsureHarmlessAsync(input, topology, cancellationToken);
+            LateArrivals.EnsureNone(plan, topology);
         }
     }
 

@@ -60,56 +60,8 @@ public sealed class PromotionOutcomes(
                         or RecoveryTimeline.RejoinReplica
                         or RecoveryTimeline.RejoinOldPrimary
             ),
-            IsProtected = state.Term is { IsProtected: true },
             Process = state.Unsettled?.Request.Process,
         };
-    }
-
-    /// <summary>
-    /// The candidates that provably acknowledged no commit, whatever became of their promotions. One that is seen
-    /// writable is not among them, because its promotion is completed instead of undone.
-    /// </summary>
-    public async Task<IReadOnlyList<InstanceKey>> FindStarvedAsync(
-        EpochTicket ticket,
-        ClusterTopology topology,
-        bool isOldSuspended,
-        CancellationToken cancellationToken
-    )
-    {
-        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
-        if (state.ActiveRecovery?.Plan is not { } plan)
-        {
-            return [];
-        }
-
-        var interrupted = Describe(
-            state,
-            topology,
-            plan,
-            await store.Steps.ListAsync(ticket.Uid, cancellationToken)
-        ) with
-        {
-            IsOldSuspended = isOldSuspended,
-        };
-        var writable = topology
-            .Members.Values.Where(member => member is { IsLastCheckValid: true, Snapshot.IsReadOnly: false })
-            .Select(member => member.Key);
-        return [.. interrupted.Promoted.Except(writable).Where(interrupted.IsStarved)];
-    }
-
-    /// <summary>
-    /// Whether a promoted candidate is gone and has never had a replica. No failover could replace such a primary, but
-    /// it has acknowledged nothing, so its promotion can still be undone.
-    /// </summary>
-    public async Task<bool> IsLostAloneAsync(RecoveryStepInput input, CancellationToken cancellationToken)
-    {
-        var candidate = input.Plan!.Candidate!.Value;
-        var state = await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken);
-        var steps = await store.Steps.ListAsync(input.Ticket.Uid, cancellationToken);
-        return state.Term is { IsProtected: true }
-            && candidate.Engine != DatabaseEngine.OpenGauss
-            && !steps.Exists(step => step.Step == RecoveryTimeline.Repoint)
-            && !(await engines.For(candidate).PingAsync(candidate, ProbeTimeouts.Patient, cancellationToken)).IsAlive;
     }
 
     /// <summary>

@@ -13,11 +13,10 @@ public static class PromotionSequence
         EpochSession candidate,
         RecoveryPlan plan,
         PrimaryClaim claim,
-        CancellationToken cancellationToken,
-        Func<Task>? closeUndoAsync = null
+        CancellationToken cancellationToken
     ) =>
         candidate.FollowUpAsync(
-            session => RunAsync(candidate, session, plan, claim, closeUndoAsync, cancellationToken),
+            session => RunAsync(candidate, session, plan, claim, cancellationToken),
             cancellationToken
         );
 
@@ -26,7 +25,6 @@ public static class PromotionSequence
         IInstanceSession session,
         RecoveryPlan plan,
         PrimaryClaim claim,
-        Func<Task>? closeUndoAsync,
         CancellationToken cancellationToken
     )
     {
@@ -35,28 +33,20 @@ public static class PromotionSequence
         try
         {
             await claim.EnsureAsync(cancellationToken);
-            if (closeUndoAsync is null)
-            {
-                await session.StopReplicationAsync(cancellationToken);
-            }
+            await session.StopReplicationAsync(cancellationToken);
             session.ExpectReplicas([
                 .. plan
                     .Steps.Where(s => s.Kind == PlanStepKind.Repoint && s.Source == plan.Candidate)
                     .Select(s => s.Target),
                 plan.OldPrimary,
             ]);
-            session.RequireListed(plan.ListedStandbys);
             if (plan.Kind == RecoveryKind.PlannedTakeover)
             {
                 session.ExpectSwitchover();
             }
 
             await session.RetainLogForAsync(plan.OldPrimary, cancellationToken);
-            var grant = new WriteGrant(CommitSettings.Of(plan), claim.EnsureAsync)
-            {
-                ResetsReplication = true,
-                CloseUndoAsync = closeUndoAsync,
-            };
+            var grant = new WriteGrant(CommitSettings.Of(plan), claim.EnsureAsync) { ResetsReplication = true };
             await WriteAccess.GrantAsync(candidate, grant, cancellationToken);
         }
         finally

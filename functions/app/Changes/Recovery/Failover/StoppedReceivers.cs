@@ -51,7 +51,6 @@ internal sealed class StoppedReceivers
     {
         var running = FindFailed(topology)
             .Where(key => !IsStopped(topology.Members.GetValueOrDefault(key)))
-            .Where(key => !NeverAcknowledges(topology, key, old))
             .Order()
             .ToList();
         return running.Count == 0
@@ -62,11 +61,6 @@ internal sealed class StoppedReceivers
     // A standby site acknowledges nothing, so a receiver there may keep running.
     private IEnumerable<InstanceKey> FindFailed(ClusterTopology topology) =>
         _failed.Where(key => !topology.Members.TryGetValue(key, out var member) || !topology.IsAtStandbySite(member));
-
-    // Only a protected cluster ensures that a restart does not make such a replica acknowledge.
-    private static bool NeverAcknowledges(ClusterTopology topology, InstanceKey key, InstanceKey old) =>
-        topology.Members.GetValueOrDefault(old) is { HoldsProtectedTerm: true } primary
-        && topology.Members.GetValueOrDefault(key)?.IsExcludedBy(primary) == true;
 
     private static bool IsStopped(ClusterMember? replica) =>
         replica is { IsLastCheckValid: true, Snapshot.Replication.Receiver: ReplicationThreadState.Stopped };

@@ -19,40 +19,32 @@ public sealed class UndoFailover(
     EpochSessionFactory guard,
     WriteFence fence,
     SelfFencingWait selfFencing,
-    AgentTestimony testimony,
     RecoveryTimeline timeline,
     ReplicationRestarter restarter,
     PromotionOutcomes promotions,
-    SilentCandidates candidates,
-    Reinstatement reinstatement,
     Ham4DbOptions options,
     TimeProvider time
 )
 {
     /// <summary>Runs the activity. Run twice, it ends the same.</summary>
     [Function(DurableNames.UndoFailover)]
-    public async Task<UndoResult> RunAsync(
-        [ActivityTrigger] RecoveryStepInput input,
-        [DurableClient] DurableTaskClient client,
-        FunctionContext context
-    )
+    public async Task<UndoResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
         var cancellationToken = context.CancellationToken;
         await promotions.PresumeLostStepsAsync(input, cancellationToken);
-        var result = await UndoAsync(input, hasResumed: false, client, cancellationToken);
+        var result = await UndoAsync(input, hasResumed: false, cancellationToken);
         if (result.MayHaveSuccessor || result.Problems.Count == 0)
         {
             return result;
         }
 
         var hasResumed = await selfFencing.ResumeDemotedAsync(input, cancellationToken);
-        return hasResumed ? await UndoAsync(input, hasResumed, client, cancellationToken) : result;
+        return hasResumed ? await UndoAsync(input, hasResumed, cancellationToken) : result;
     }
 
     private async Task<UndoResult> UndoAsync(
         RecoveryStepInput input,
         bool hasResumed,
-        DurableTaskClient client,
         CancellationToken cancellationToken
     )
     {
@@ -108,37 +100,8 @@ public sealed class UndoFailover(
             topology.Members.GetValueOrDefault(old) is { IsLastCheckValid: true } returned
             && !IsStale(input, topology, returned);
 
-        // A suspended primary has lost nothing, and resumes once it has a new term.
-        var isOldSuspended =
-            topology.Members.GetValueOrDefault(old) is { IsLastCheckValid: false, IsSilent: true, LostAtRestart: "" }
-            && testimony.HasSuspended(old);
-        var starved =
-            isOldIntact || isOldSuspended
-                ? await StarveAsync(input, topology, claim, promoted, isOldSuspended, cancellationToken)
-                : [];
-        var isInDoubt = await IsPromotionInDoubtAsync(
-            input,
-            topology,
-            [.. promoted.Except(starved)],
-            isOldIntact,
-            cancellationToken
-        );
+        var isInDoubt = await IsPromotionInDoubtAsync(input, topology, [.. promoted], isOldIntact, cancellationToken);
         var mayHaveSuccessor = isInDoubt || await HasOtherWriterAsync(topology, old, pings);
-
-        // The writer may be the starved candidate, whose promotion is then completed instead.
-        isInDoubt |= mayHaveSuccessor && starved.Any(key => !topology.Members[key].IsLastCheckValid);
-
-        // A starved candidate may come back writable, so it is fenced and rejoined like a former primary.
-        var silent = starved.Where(key => !topology.Members[key].IsLastCheckValid);
-        List<InstanceKey> stranded = [.. promoted.Where(key => IsStranded(topology, key)), .. silent];
-        if (!mayHaveSuccessor && !await reinstatement.TryAsync(input.Ticket, stranded, client, cancellationToken))
-        {
-            return new UndoResult(
-                MayHaveSuccessor: true,
-                [$"{old} stays read-only until a majority of the agents has stored its new term."]
-            );
-        }
-
         if (!mayHaveSuccessor && fenced.Contains(old))
         {
             await WithdrawAsync(old, responds: held is not null, cancellationToken);
@@ -191,28 +154,8 @@ public sealed class UndoFailover(
         var restarted = await RestartReplicasAsync(input, topology, stopped, mayHaveSuccessor, cancellationToken);
         return new UndoResult(mayHaveSuccessor, [.. problems, .. await releasing, .. restarted])
         {
-            Stranded = stranded,
+            Stranded = [.. promoted.Where(key => IsStranded(topology, key))],
         };
-    }
-
-    /// <returns>The candidates that have completed no commit, and never will.</returns>
-    private async Task<IReadOnlyList<InstanceKey>> StarveAsync(
-        RecoveryStepInput input,
-        ClusterTopology topology,
-        PrimaryClaim claim,
-        IReadOnlySet<InstanceKey> promoted,
-        bool isOldSuspended,
-        CancellationToken cancellationToken
-    )
-    {
-        var starved = await promotions.FindStarvedAsync(input.Ticket, topology, isOldSuspended, cancellationToken);
-        return
-            input.Plan?.Candidate is { } key
-            && promoted.Except(starved).Contains(key)
-            && topology.Members.GetValueOrDefault(key) is { IsLastCheckValid: false }
-            && await candidates.TryStarveAsync(input, claim, cancellationToken)
-            ? [.. starved, key]
-            : starved;
     }
 
     private async Task<IReadOnlyList<string>> ReleaseAsync(RecoveryStepInput input, CancellationToken cancellationToken)
@@ -230,18 +173,10 @@ public sealed class UndoFailover(
         CancellationToken cancellationToken
     )
     {
-        // An abandoned failover may have stopped the witnesses of this one, and commits may be waiting for them.
-        var inherited = input
-            .Request.Witnesses.Except(topology.ReceiversOf(input.Request.Primary))
-            .Where(key => !mayHaveSuccessor && topology.SourceOf(key) is { HoldsProtectedTerm: true });
-
         // A replica whose probe merely timed out is tried too, because nothing else would ever start it again.
-        var replicas = stopped
-            .Union(inherited)
-            .Where(key =>
-                topology.Members.TryGetValue(key, out var m)
-                && m is { RefusesConnections: false, Snapshot.IsReplica: true }
-            );
+        var replicas = stopped.Where(key =>
+            topology.Members.TryGetValue(key, out var m) && m is { RefusesConnections: false, Snapshot.IsReplica: true }
+        );
 
         // A candidate that has caught up from another server would stay below it, where it acknowledges no commit.
         var fetching = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.CatchUp, cancellationToken);
@@ -249,10 +184,7 @@ public sealed class UndoFailover(
             .Intersect(fetching)
             .Where(key => !mayHaveSuccessor && IsBelowDonor(input, topology, key))
             .ToList();
-
-        // These must never connect to the candidate again.
-        var cutOff = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.CutOff, cancellationToken);
-        return await restarter.RestartAsync(input, replicas.Union(cutOff), cancellationToken, [.. moved, .. cutOff]);
+        return await restarter.RestartAsync(input, replicas, cancellationToken, [.. moved]);
     }
 
     // It stays demoted, and the replicas stay cut off, because its log would overwrite what only they have.

@@ -9,7 +9,6 @@ namespace Ham4Db.Functions.Changes;
 public sealed class EpochSessionFactory(
     EngineRegistry engines,
     AgentDirectory agents,
-    AgentTerms terms,
     FleetStore store,
     RecoveryTimeline timeline,
     SupersededSessions superseded,
@@ -91,29 +90,13 @@ public sealed class EpochSessionFactory(
         OpenAsync(ticket, key, endsOwn: true, InCharge(ticket), cancellationToken);
 
     private Func<CancellationToken, Task<ClusterState>> InCharge(EpochTicket ticket) =>
-        async cancellationToken =>
-        {
-            var state = await EpochSession.EnsureInChargeAsync(store, ticket, cancellationToken);
-            return await IsOvertakenAsync(ticket.ClusterId, state)
-                ? throw new RecoverySupersededException(
-                    $"The agents know of a newer recovery than {ticket.Uid} (epoch {ticket.Epoch}). Nothing was changed."
-                )
-                : state;
-        };
-
-    // A local copy of the store never shows another manager's epoch, so a manager that has paused must ask the agents.
-    private async Task<bool> IsOvertakenAsync(string clusterId, ClusterState state) =>
-        store.DetachedSince is not null
-        && state.Term is { IsProtected: true, Election: null }
-        && await terms.ReadEpochAsync(clusterId, state, FailoverTimeouts.LockConfirmationAge) > state.Epoch;
+        cancellationToken => EpochSession.EnsureInChargeAsync(store, ticket, cancellationToken);
 
     private Func<CancellationToken, Task<ClusterState>> While(string clusterId, Func<ClusterState, string?> whyNot) =>
         async cancellationToken =>
         {
             var state = await store.States.GetAsync(clusterId, cancellationToken);
-            var reason = whyNot(state)
-                ?? (await IsOvertakenAsync(clusterId, state) ? "The agents know of a newer recovery." : null);
-            return reason is null ? state : throw new InstanceOperationException(reason);
+            return whyNot(state) is { } reason ? throw new InstanceOperationException(reason) : state;
         };
 
     private async Task<IInstanceSession> ConnectAsync(InstanceKey key, CancellationToken cancellationToken)

@@ -26,11 +26,4 @@ internal sealed class LockQuorum(int witnesses, FleetStore store)
 /// <summary>The locks that a recovery tries to take.</summary>
 /// <param name="Locks">One for each server that answered its latest probe, ordered by address.</param>
 /// <param name="KnownServers">How many servers the cluster has.</param>
-/// <param name="SaveTermAsync">
-/// Is called under the locks, and ends when the agents have stored the term; false if they have a newer one.
-/// </param>
-internal sealed record ClusterLocks(
-    IReadOnlyList<InstanceLock> Locks,
-    int KnownServers,
-    Func<Task<bool>> SaveTermAsync
-);
+internal sealed record ClusterLocks(IReadOnlyList<InstanceLock> Locks, int KnownServers);

@@ -129,7 +129,7 @@ public sealed class PrimaryClaim : IAsyncDisposable
 
     private async Task<bool> TakeAsync(Task<ClusterLocks> locks, bool givesWay, CancellationToken cancellationToken)
     {
-        (_locks, _known, var saveTermAsync) = await locks;
+        (_locks, _known) = await locks;
         List<Task> opening = [.. _locks.Select(s => s.OpenAsync(cancellationToken))];
         while ((!IsTaken || _locks.All(s => s.IsOut)) && opening.Count > 0)
         {
@@ -154,12 +154,7 @@ public sealed class PrimaryClaim : IAsyncDisposable
         }
         (_counted, _confirmed) = ([.. _locks.Where(s => !s.IsOut)], _time.GetTimestamp());
         _background.Observe(KeepAsync(_end.Token));
-        var isNewest = await saveTermAsync();
-        return isNewest
-            ? hadToWait
-            : throw new RecoverySupersededException(
-                $"The agents know of a newer recovery than {_ticket.Uid} (epoch {_ticket.Epoch}), or of a pause. Nothing was changed."
-            );
+        return hadToWait;
     }
 
     /// <summary>

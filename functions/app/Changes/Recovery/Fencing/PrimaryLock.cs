@@ -11,8 +11,6 @@ public sealed class PrimaryLock(
     EngineRegistry engines,
     FleetStore store,
     SupersededSessions superseded,
-    AgentTerms terms,
-    AgentDirectory agents,
     BackgroundTasks background,
     TimeProvider time,
     Random random
@@ -68,46 +66,6 @@ public sealed class PrimaryLock(
         var locks = voters
             .Where(m => m.IsLastCheckValid)
             .Select(m => new InstanceLock(m.Key, doubtful.Contains(m.Key), ticket, engines));
-        var keys = servers.ConvertAll(m => m.Key);
-        var running = voters.Where(m => m.IsLastCheckValid).Select(m => m.Key).Except(doubtful).ToHashSet();
-        var isContinued = store.Shared is not null && state.Work is { Handovers: > 0 } or { Request.IsResumed: true };
-        if ((store.DetachedSince is not null || isContinued) && state.Term is { IsProtected: true })
-        {
-            return new ClusterLocks([.. locks], voters.Count, () => ReplaceTermAsync(ticket, state, keys, running));
-        }
-        var saving = SaveTermAsync(ticket, state, keys, running);
-        background.Track(saving);
-        return new ClusterLocks([.. locks], voters.Count, () => saving);
-    }
-
-    // Only the locks keep a manager without the store from beginning a term between this read and this write.
-    private async Task<bool> ReplaceTermAsync(
-        EpochTicket ticket,
-        ClusterState state,
-        List<InstanceKey> servers,
-        HashSet<InstanceKey> running
-    )
-    {
-        var copy = await terms.ReadLatestAsync(ticket.ClusterId, state, servers, AgentTerms.ReadTimeout);
-        var isBehind = copy is not null && TermCopy.HasUnknownPromotion(copy, state);
-        return !isBehind && await SaveTermAsync(ticket, TermCopy.Succeeding(copy, state), servers, running);
-    }
-
-    // Agents also know of a newer recovery that this manager's store has missed, and of a pause that has just begun.
-    private async Task<bool> SaveTermAsync(
-        EpochTicket ticket,
-        ClusterState state,
-        List<InstanceKey> servers,
-        HashSet<InstanceKey> running
-    )
-    {
-        if (state.Term is not { IsProtected: true })
-        {
-            return true;
-        }
-
-        await terms.PersistAsync(ticket.ClusterId, state, servers, running);
-        return terms.EpochOf(ticket.ClusterId) <= ticket.Epoch
-            && (state.ActiveRecovery?.Plan is not null || !agents.IsPaused(servers));
+        return new ClusterLocks([.. locks], voters.Count);
     }
 }

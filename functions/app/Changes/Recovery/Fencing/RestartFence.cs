@@ -53,33 +53,6 @@ internal static class RestartFence
         }
     }
 
-    /// <summary>Starts a demoted server behind its fence, where it accepts no writes, unless it is being rewound.</summary>
-    public static async Task StartFencedAsync(
-        EngineRegistry engines,
-        InstanceSnapshot demoted,
-        string recoveryUid,
-        long epoch
-    )
-    {
-        if (FindAgent(engines, demoted.Key) is not { } agent)
-        {
-            return;
-        }
-
-        try
-        {
-            var order = new SetBackOrder(recoveryUid, epoch, "the failover of its successor needs it");
-            if (await agent.LookAsync(demoted, order, CancellationToken.None) is { IsStopped: true, IsUnderWay: false })
-            {
-                await agent.StartAsync(demoted.Key, order, StartTimeout, CancellationToken.None);
-            }
-        }
-        catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
-        {
-            // The next review of the demotion tries again.
-        }
-    }
-
     /// <summary>Removes the fence after a failover in which nobody was promoted.</summary>
     /// <returns>Problems to report.</returns>
     public static async Task<IReadOnlyList<string>> UndoAsync(

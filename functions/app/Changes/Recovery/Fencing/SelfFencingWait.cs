@@ -68,13 +68,9 @@ public sealed class SelfFencingWait(
             request.Outage is { } outage
             && topology.Members.TryGetValue(key, out var primary)
             && PromotionGate.NeedsReplicasToCommit(primary, outage);
-        // MySQL and MariaDB start a stopped receiver again when they restart, so a protected cluster does not rely on it.
-        var term = (await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken)).Term;
-        var staysStopped = key.Engine != DatabaseEngine.MySql || term is not { IsProtected: true };
         var isStarved =
             needsReplicas
             && areReceiversStopped
-            && staysStopped
             && topology.LocalReplicasOf(key).All(replica => replica.IsLastCheckValid);
         if (wait > TimeSpan.Zero && (!isStarved || options.PromoteUnreachedAfterSeconds > 0))
         {

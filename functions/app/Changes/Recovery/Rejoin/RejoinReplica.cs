@@ -114,7 +114,7 @@ public sealed class RejoinReplica(
                 return $"{key} still belongs to {source}, and does not follow {primary}, because its applier has stopped with error {status.ApplierErrorNumber}: its unapplied relay log would be lost.";
             }
 
-            var theirs = await ReadPrimaryAsync(primary, topology, cancellationToken);
+            var theirs = (await engines.For(primary).ProbeAsync(primary, Timeout, cancellationToken)).Snapshot;
             if (theirs is null)
             {
                 return $"{primary} does not respond.";
@@ -124,13 +124,7 @@ public sealed class RejoinReplica(
                 throw new InstanceOperationException(stale);
             }
             var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
-            if (
-                MayAcknowledgeRival(topology, mine, theirs)
-                || (
-                    state.Term is { IsProtected: true }
-                    && await StreamsFromFormerPrimaryAsync(mine, source, cancellationToken)
-                )
-            )
+            if (MayAcknowledgeRival(topology, mine, theirs))
             {
                 // The former primary must complete no further commit, and the comparison needs a final position.
                 await replica.ChangeAsync(
@@ -155,7 +149,8 @@ public sealed class RejoinReplica(
                 // The former primary can return at any moment, and send what its successor lacks.
                 await replica.ApplyAsync(session => session.StopReceiverAsync(cancellationToken), cancellationToken);
                 mine = await replica.Session.ProbeAsync(cancellationToken);
-                theirs = await ReadPrimaryAsync(primary, topology, cancellationToken) ?? theirs;
+                theirs = (await engines.For(primary).ProbeAsync(primary, Timeout, cancellationToken)).Snapshot
+                    ?? theirs;
                 reason = WhyNot(mine, theirs, topology, promotedAt);
             }
 
@@ -201,29 +196,6 @@ public sealed class RejoinReplica(
         && !successor.IsReadOnly
         && topology.SourceOf(replica.Key) is { IsUnfenced: true } rival
         && ClusterTopology.CommitsWait(rival.Snapshot);
-
-    // The term says what a protected primary has at least, even if it has failed since its promotion.
-    private async Task<InstanceSnapshot?> ReadPrimaryAsync(
-        InstanceKey primary,
-        ClusterTopology topology,
-        CancellationToken cancellationToken
-    )
-    {
-        var outcome = await engines.For(primary).ProbeAsync(primary, Timeout, cancellationToken);
-        var known = topology.Members.GetValueOrDefault(primary);
-        return outcome.Snapshot
-            ?? (known is { HoldsProtectedTerm: true, IsLastCheckValid: false } ? known.Snapshot : null);
-    }
-
-    private async Task<bool> StreamsFromFormerPrimaryAsync(
-        InstanceSnapshot replica,
-        InstanceKey? source,
-        CancellationToken cancellationToken
-    ) =>
-        replica is { Key.Engine: DatabaseEngine.PostgreSql, Replication.IsConnected: true }
-        && source is { } key
-        && await engines.For(key).ProbeAsync(key, FailoverTimeouts.Probe, cancellationToken)
-            is { Snapshot.IsReplica: false };
 
     private string? WhyNot(InstanceSnapshot mine, InstanceSnapshot theirs, ClusterTopology topology, string promotedAt)
     {

@@ -8,12 +8,7 @@ using Ham4Db.Functions.Fleet;
 namespace Ham4Db.Functions.Changes;
 
 /// <summary>Detaches replicas that a failover leaves behind, so that none follows the old primary again by accident when that is back.</summary>
-public sealed class LostReplicaDetacher(
-    TopologyReader reader,
-    EpochSessionFactory guard,
-    Ham4DbOptions options,
-    FleetStore store
-)
+public sealed class LostReplicaDetacher(TopologyReader reader, EpochSessionFactory guard, Ham4DbOptions options)
 {
     /// <summary>Detaches the replicas for which the plan says so, and those that were to move and did not. Run twice, it finds them detached.</summary>
     /// <param name="input">The recovery.</param>
@@ -27,15 +22,8 @@ public sealed class LostReplicaDetacher(
     )
     {
         var planned = input.Plan!.Steps.Where(s => s.Kind == PlanStepKind.Detach).Select(s => s.Target);
-
-        // In a protected cluster the old primary cannot commit, and a detached replica would never return automatically.
-        var isProtected =
-            lost.Count > 0
-            && (await store.States.GetAsync(input.Ticket.ClusterId, cancellationToken)).Term is { IsProtected: true };
         var unmoved =
-            !isProtected && options.DetachLostReplicasAfterMasterFailover && input.Plan.Kind == RecoveryKind.DeadPrimary
-                ? lost
-                : [];
+            options.DetachLostReplicasAfterMasterFailover && input.Plan.Kind == RecoveryKind.DeadPrimary ? lost : [];
         var problems = await Task.WhenAll(
             planned.Concat(unmoved).Distinct().Select(key => DetachAsync(input, key, cancellationToken))
         );

@@ -109,7 +109,6 @@ internal sealed class StandbyPreflight(IDatabaseEngine engine, ClusterTopology t
         var spare = old.SourceActive ? old.ConnectedReplicas - old.WaitForReplicaCount : missing;
         var stops = acknowledgers
             .Take(missing)
-            .Union(FindFirstAcknowledgers(commits))
             .Take(spare)
             .Select(move =>
                 move with
@@ -121,34 +120,5 @@ internal sealed class StandbyPreflight(IDatabaseEngine engine, ClusterTopology t
                 }
             );
         return plan with { Steps = [.. stops, .. plan.Steps] };
-    }
-
-    // In a protected cluster, the new primary must be able to commit even if the manager fails right after the promotion.
-    private IEnumerable<PlanStep> FindFirstAcknowledgers(CommitForecast commits)
-    {
-        var (old, candidate) = (topology.Members[plan.OldPrimary], topology.Members[plan.Candidate!.Value]);
-
-        // A subscriber that waits for a standby's slot would hold up the shutdown once that standby has left.
-        if (!old.HoldsProtectedTerm || old.Snapshot.LogicalSlots is [_, ..])
-        {
-            return [];
-        }
-
-        // Half of the standbys must still renew the old primary's write lease.
-        var most = Math.Min(commits.Needed, topology.LocalReplicasOf(old.Key).Count / 2);
-        return plan
-            .Steps.Where(step => step.Kind == PlanStepKind.Repoint && step.Source == candidate.Key)
-            .Where(move => IsReady(topology.Members[move.Target]))
-            .Take(most);
-
-        // A standby changes its source only when it has replayed what it has.
-        bool IsReady(ClusterMember standby) =>
-            standby.MayAcknowledge(candidate)
-            && standby.Snapshot
-                is {
-                    SemiSync.ReplicaActive: true,
-                    LagSeconds: null or <= 1,
-                    Replication: { IsRunning: true, DelaySeconds: 0 }
-                };
     }
 }

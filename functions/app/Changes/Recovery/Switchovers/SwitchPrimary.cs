@@ -11,18 +11,15 @@ namespace Ham4Db.Functions.Changes;
 /// <summary>Carries out a switchover: catch-up, write stop, promotion. A failure before the promotion is undone.</summary>
 public sealed class SwitchPrimary(
     EngineRegistry engines,
-    TopologyReader reader,
     PrimaryLock primaryLock,
     EpochSessionFactory sessions,
     SupersededSessions superseded,
     RepointReplicas replicas,
     SwitchoverCatchUp catchUp,
     WriteStop writeStop,
-    AgentUndo agentUndo,
     SwitchoverUndo undo,
     SwitchoverPromotion promotion,
     PromotionOutcomes promotions,
-    SilentCandidates silent,
     OldPrimaryFence oldPrimaries,
     AbsentReplicas absent,
     RejoinOldPrimary rejoin,
@@ -36,11 +33,7 @@ public sealed class SwitchPrimary(
 
     /// <summary>Runs the activity. A second run continues where the first one stopped, or undoes it.</summary>
     [Function(DurableNames.SwitchPrimary)]
-    public async Task<PromotionResult> RunAsync(
-        [ActivityTrigger] RecoveryStepInput input,
-        [DurableClient] DurableTaskClient client,
-        FunctionContext context
-    )
+    public async Task<PromotionResult> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
         var cancellationToken = context.CancellationToken;
         await promotions.PresumeLostStepsAsync(input, cancellationToken);
@@ -54,11 +47,6 @@ public sealed class SwitchPrimary(
             }
 
             await using var claim = primaryLock.Begin(input.Ticket, doubtful: [], cancellationToken);
-            if (await silent.TryCompleteAsync(input, claim, cancellationToken) is { } completed)
-            {
-                return completed;
-            }
-
             await using var candidate = await sessions.OpenAsync(
                 input.Ticket,
                 input.Plan!.Candidate!.Value,
@@ -80,7 +68,7 @@ public sealed class SwitchPrimary(
         {
             // If the candidate has died, commits wait for these replicas.
             var restarting = undo.RestartReceiversAsync(input);
-            var undone = await undo.RunAsync(input, exception.Message, client);
+            var undone = await undo.RunAsync(input, exception.Message);
             return undone with { Error = string.Join(' ', [undone.Error, .. await restarting]) };
         }
         finally
@@ -108,7 +96,10 @@ public sealed class SwitchPrimary(
         // A successor that has restarted since is read-only, and gets its writes back like any restarted primary.
         var isPromoted =
             steps.Exists(step => step.Step == RecoveryTimeline.Promote && step.HasSucceeded())
-            || (isPromoting && await WasPromotedAsync(input.Ticket, candidate.Key, cancellationToken));
+            || (
+                isPromoting
+                && await PromotionSequence.IsDoneAsync(engines.For(candidate.Key), candidate.Key, cancellationToken)
+            );
         if (isPromoted)
         {
             // The promotion has happened, even if another recovery is in charge by now.
@@ -140,7 +131,7 @@ public sealed class SwitchPrimary(
             // While the candidate has its source, an earlier run may have reopened the old primary without a record.
             if (isPromoting && await HasLeftSourceAsync(candidate, cancellationToken))
             {
-                await promotion.RunAsync(switchover, timer: null, left: null, cancellationToken);
+                await promotion.RunAsync(switchover, left: null, cancellationToken);
             }
             else
             {
@@ -158,26 +149,6 @@ public sealed class SwitchPrimary(
 
         var problems = await absent.TurnAwayAsync(input.Ticket, input.Plan!, cancellationToken);
         return result with { Repointed = moved with { Errors = [.. moved.Errors, .. problems] } };
-    }
-
-    private async Task<bool> WasPromotedAsync(EpochTicket ticket, InstanceKey key, CancellationToken cancellationToken)
-    {
-        if (await PromotionSequence.IsDoneAsync(engines.For(key), key, cancellationToken))
-        {
-            return true;
-        }
-
-        // Elsewhere the old primary may keep running, and give a standby more WAL than the candidate has.
-        var state = await store.States.GetAsync(ticket.ClusterId, cancellationToken);
-        if (key.Engine != DatabaseEngine.PostgreSql || state.Term is not { IsProtected: true })
-        {
-            return false;
-        }
-
-        // A successor that was restored and fenced looks unpromoted, but its standbys have the commits that it has lost.
-        var topology = await reader.ReadAsync(ticket.ClusterId, cancellationToken);
-        return topology.Members.GetValueOrDefault(key) is { Snapshot.IsReplica: false } candidate
-            && OlderState.IsSeen(candidate, topology.ReplicasOf(key));
     }
 
     /// <summary>Rejoins the old primary while a slow sibling still moves, because commits may be waiting for either.</summary>
@@ -238,23 +209,17 @@ public sealed class SwitchPrimary(
             await catchUp.RunAsync(switchover, old, cancellationToken);
         }
 
-        var timer = await agentUndo.StartAsync(switchover, areWritesStopped, cancellationToken);
         await switchover.Claim.EnsureAsync(cancellationToken);
         InstanceSnapshot final;
         InstanceSnapshot? replayed;
         try
         {
             var started = time.GetTimestamp();
-            final = await writeStop.RunAsync(switchover, old, timer, cancellationToken);
+            final = await writeStop.RunAsync(switchover, old, cancellationToken);
             replayed = SwitchoverRules.BlocksCommits(switchover.Plan)
                 ? await switchover.Candidate.Session.ProbeAsync(cancellationToken)
                 : null;
-            await promotion.RunAsync(
-                switchover,
-                timer,
-                switchover.Budget - time.GetElapsedTime(started),
-                cancellationToken
-            );
+            await promotion.RunAsync(switchover, switchover.Budget - time.GetElapsedTime(started), cancellationToken);
         }
         catch (Exception exception)
             when (!switchover.Siblings.IsPromoting

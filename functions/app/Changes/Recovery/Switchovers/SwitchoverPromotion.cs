@@ -7,7 +7,6 @@ namespace Ham4Db.Functions.Changes;
 
 /// <summary>Promotes the candidate of a switchover, or gives up while the old primary can still be reopened.</summary>
 public sealed class SwitchoverPromotion(
-    AgentUndo agentUndo,
     PromotionOutcomes promotions,
     PrimaryAnnouncer announcer,
     WriteFence fence,
@@ -19,19 +18,12 @@ public sealed class SwitchoverPromotion(
 
     /// <summary>Runs the promotion. <see cref="SiblingMoves.IsPromoting"/> tells whether a failure came after its start.</summary>
     /// <param name="switchover">The switchover, whose candidate has every commit.</param>
-    /// <param name="timer">The timer of the old primary's agent; null for none.</param>
     /// <param name="left">The rest of the budget; null if an earlier run has begun the promotion.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    internal async Task RunAsync(
-        Switchover switchover,
-        WriteStopOrder? timer,
-        TimeSpan? left,
-        CancellationToken cancellationToken
-    )
+    internal async Task RunAsync(Switchover switchover, TimeSpan? left, CancellationToken cancellationToken)
     {
         var candidate = switchover.Candidate;
-        var isTimed = AgentUndo.LastsUntilPromotion(timer);
-        var limit = FindLimit(switchover, isTimed, left);
+        var limit = FindLimit(switchover, left);
         using var deadline = new Deadline(limit, time, cancellationToken);
         var overdue = "The store did not record the promotion";
         try
@@ -53,32 +45,10 @@ public sealed class SwitchoverPromotion(
         Task PromoteAsync()
         {
             overdue = $"The promotion of {candidate.Key} could not begin";
-            if (isTimed)
-            {
-                return PromotionSequence.RunAsync(
-                    candidate,
-                    switchover.Plan,
-                    switchover.Claim,
-                    deadline.Token,
-                    CloseUndoAsync
-                );
-            }
-            Begin();
-            return PromotionSequence.RunAsync(candidate, switchover.Plan, switchover.Claim, cancellationToken);
-        }
-
-        async Task CloseUndoAsync()
-        {
-            await agentUndo.CancelAsync(timer, deadline.Token);
-            await switchover.Claim.EnsureAsync(deadline.Token);
-            Begin();
-        }
-
-        void Begin()
-        {
             deadline.Reset(Timeout.InfiniteTimeSpan);
             timeline.BeginHurry(switchover.Ticket);
             switchover.Siblings.BeginPromotion();
+            return PromotionSequence.RunAsync(candidate, switchover.Plan, switchover.Claim, cancellationToken);
         }
     }
 
@@ -94,7 +64,7 @@ public sealed class SwitchoverPromotion(
     }
 
     // Writes are stopped, so a stalled store must not keep the promotion from either beginning or being called off.
-    private static TimeSpan FindLimit(Switchover switchover, bool isTimed, TimeSpan? left)
+    private static TimeSpan FindLimit(Switchover switchover, TimeSpan? left)
     {
         // The record may still arrive, and nothing on an openGauss candidate would show that it was called off.
         if (left is not { } rest || switchover.Candidate.Key.Engine == DatabaseEngine.OpenGauss)
@@ -103,8 +73,7 @@ public sealed class SwitchoverPromotion(
         }
 
         // PostgreSQL needs time to start again.
-        var limit =
-            isTimed && !switchover.ShutsDown ? rest - (switchover.Budget * (1 - WriteStop.ShareOfBudget)) : rest / 2;
+        var limit = rest / 2;
         return limit > ShortestLimit ? limit : ShortestLimit;
     }
 }

@@ -17,11 +17,8 @@ public sealed class SwitchoverUndo(
     ReplicationRestarter restarter,
     ReplicaStart start,
     PromotionOutcomes promotions,
-    SilentCandidates silent,
-    Reinstatement reinstatement,
     WriteFence fence,
     RouterHolds routers,
-    AgentUndo agentUndo,
     RecoveryTimeline timeline,
     FleetStore store,
     TimeProvider time
@@ -42,11 +39,7 @@ public sealed class SwitchoverUndo(
         // The locks do not cover the site to which the primary moves.
         var asked = plan.Site is null ? claim.Living : claim.Living.Append(plan.Candidate!.Value);
         var topology = await reader.LookAsync(input.Ticket.ClusterId, asked, FailoverTimeouts.Probe, cancellationToken);
-        var moved = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Repoint, cancellationToken);
-        var direct = input.Request.Replicas.Where(key =>
-            !moved.Contains(key) || !ForeignPromotion.IsOnlyMoved(topology, plan, key)
-        );
-        return ForeignPromotion.Find(topology, plan, [.. direct], begun is { } own ? [own] : []);
+        return ForeignPromotion.Find(topology, plan, input.Request.Replicas, begun is { } own ? [own] : []);
     }
 
     /// <summary>
@@ -103,7 +96,7 @@ public sealed class SwitchoverUndo(
     }
 
     /// <summary>Undoes everything that can be undone. The switchover must have closed its sessions.</summary>
-    public async Task<PromotionResult> RunAsync(RecoveryStepInput input, string cause, DurableTaskClient client)
+    public async Task<PromotionResult> RunAsync(RecoveryStepInput input, string cause)
     {
         var old = input.Plan!.OldPrimary;
         var steps = await store.Steps.ListAsync(input.Ticket.Uid, CancellationToken.None);
@@ -119,7 +112,7 @@ public sealed class SwitchoverUndo(
             : primaryLock.Begin(input.Ticket, doubtful: [], CancellationToken.None);
         try
         {
-            var doubt = claim is null ? null : await ReopenIfSafeAsync(input, claim, client);
+            var doubt = claim is null ? null : await ReopenIfSafeAsync(input, claim);
             if (doubt is not null)
             {
                 return PromotionResult.Of(StepResult.Unknown($"{cause} {doubt}"));
@@ -140,7 +133,7 @@ public sealed class SwitchoverUndo(
         // The old primary's commits may need the acknowledgments of any of them.
         var waking = WakeStandbysAsync(input, steps);
         var movingBack = MoveBackAsync(input, cause);
-        var (isStranded, problems) = await IsStrandedAsync(input) ? (true, []) : await ResumeCandidateAsync(input);
+        var (isStranded, problems) = await ResumeCandidateAsync(input);
         await waking;
         var undone = PromotionResult.Of(StepResult.NotDone(string.Join(' ', [await movingBack, .. problems])));
         return undone with { IsStranded = isStranded };
@@ -150,19 +143,9 @@ public sealed class SwitchoverUndo(
         exception is InstanceUnreachableException or InstanceOperationException or RecoveryStoppedException;
 
     /// <returns>Why the old primary stays read-only; null if it was reopened.</returns>
-    private async Task<string?> ReopenIfSafeAsync(RecoveryStepInput input, PrimaryClaim claim, DurableTaskClient client)
+    private async Task<string?> ReopenIfSafeAsync(RecoveryStepInput input, PrimaryClaim claim)
     {
         var (key, old) = (input.Plan!.Candidate!.Value, input.Plan.OldPrimary);
-        if (await TryReinstateAsync(input, claim, client))
-        {
-            // The old primary's agent suspends it, even during its start, until a replica renews its write lease.
-            var movingBack = input.Plan.Switchover is { ShutsDown: true }
-                ? MoveBackAsync(input, cause: "")
-                : Task.CompletedTask;
-            await Task.WhenAll(ReopenAsync(input, claim), movingBack);
-            return null;
-        }
-
         var hasKeptRole = await promotions.HasKeptRoleAsync(input, CancellationToken.None);
         var promotion = hasKeptRole
             ? StepOutcome.NotDone
@@ -184,27 +167,6 @@ public sealed class SwitchoverUndo(
         await ReopenAsync(input, claim, mayStepDown: hasKeptRole);
         return null;
     }
-
-    // A silent candidate may return writable, so the old primary needs a term under which that one is fenced.
-    private async Task<bool> TryReinstateAsync(RecoveryStepInput input, PrimaryClaim claim, DurableTaskClient client)
-    {
-        if (await IsStrandedAsync(input))
-        {
-            await claim.TakenAsync();
-            return true;
-        }
-
-        var promoted = await timeline.BegunAsync(input.Ticket, RecoveryTimeline.Promote, CancellationToken.None);
-        return promoted.Count > 0
-            && await silent.TryStarveAsync(input, claim, CancellationToken.None)
-            && await reinstatement.TryAsync(input.Ticket, [.. promoted], client, CancellationToken.None);
-    }
-
-    private async Task<bool> IsStrandedAsync(RecoveryStepInput input) =>
-        input.Request.IsUndone
-        && (await store.States.GetAsync(input.Ticket.ClusterId, CancellationToken.None)).Demoted.Any(demoted =>
-            demoted.IsStranded && demoted.RecoveryUid == input.Ticket.Uid
-        );
 
     private static string Describe(InstanceKey old) => $"The switchover failed: make {old} writable again.";
 
@@ -246,7 +208,6 @@ public sealed class SwitchoverUndo(
         var key = input.Plan!.OldPrimary;
         if (input.Plan.Switchover is { ShutsDown: true })
         {
-            await agentUndo.EnsureReachedAsync(input);
             await engines.For(key).CleanShutdown!.ResumeAsync(key, Switchover.OrderOf(input), CancellationToken.None);
         }
 
@@ -257,7 +218,6 @@ public sealed class SwitchoverUndo(
     {
         await WriteAccess.GrantAsync(old, grant, CancellationToken.None);
         background.Track(routers.ReleaseAsync(input.Ticket));
-        background.Track(agentUndo.DismissAsync(input));
         await fence.ResumeEventsAsync(input.Ticket, old, CancellationToken.None);
     }
 

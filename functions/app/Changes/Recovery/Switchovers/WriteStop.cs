@@ -14,13 +14,12 @@ public sealed class WriteStop(
     EngineRegistry engines,
     WriteFence fence,
     RouterHolds routers,
-    AgentUndo agentUndo,
     BinlogPositionMap place,
     TimeProvider time
 )
 {
     // The rest of the budget is for the promotion, or for the undo.
-    internal const double ShareOfBudget = 0.85;
+    private const double ShareOfBudget = 0.85;
 
     /// <summary>Throws unless the old primary is still read-only and has committed nothing since its final probe.</summary>
     internal static async Task EnsureUnchangedAsync(
@@ -55,7 +54,6 @@ public sealed class WriteStop(
     internal async Task<InstanceSnapshot> RunAsync(
         Switchover switchover,
         EpochSession old,
-        WriteStopOrder? timer,
         CancellationToken cancellationToken
     )
     {
@@ -84,7 +82,7 @@ public sealed class WriteStop(
                 ? await ShutDownAsync(switchover, old, deadline.Token)
                 : await ReadFinalAsync(old.Session, switchover.Budget, deadline.Token);
             overdue = $"{switchover.Candidate.Key} did not execute everything that {old.Key} has";
-            await WaitForCandidateAsync(switchover, final, timer, deadline.Token);
+            await WaitForCandidateAsync(switchover, final, deadline.Token);
             if (!switchover.ShutsDown)
             {
                 overdue = $"{old.Key} did not report its final position";
@@ -169,12 +167,7 @@ public sealed class WriteStop(
         return isApplied ? await old.ProbeAsync(deadline) : throw new OperationCanceledException(deadline);
     }
 
-    private async Task WaitForCandidateAsync(
-        Switchover switchover,
-        InstanceSnapshot final,
-        WriteStopOrder? timer,
-        CancellationToken deadline
-    )
+    private async Task WaitForCandidateAsync(Switchover switchover, InstanceSnapshot final, CancellationToken deadline)
     {
         var candidate = switchover.Candidate;
         await candidate.ChangeAsync(
@@ -192,13 +185,6 @@ public sealed class WriteStop(
                 {
                     throw new OperationCanceledException(deadline);
                 }
-
-                // A primary that its agent reopens needs the candidate's acknowledgments.
-                if (AgentUndo.LastsUntilPromotion(timer))
-                {
-                    return;
-                }
-                await agentUndo.CancelAsync(timer, deadline);
 
                 // A lock can hold this up, so it belongs under the deadline and not into the promotion.
                 await session.StopReplicationAsync(deadline);

@@ -46,15 +46,7 @@ internal static class ElectionTransitions
         return OperationGate.Supersede(state, uid, now) with
         {
             Epoch = epoch,
-            Term = term with
-            {
-                Key = elected.Primary,
-                At = now,
-                Epoch = epoch,
-                Process = null,
-                IsClosed = false,
-                Inherited = "",
-            },
+            Term = term with { Key = elected.Primary, At = now, Epoch = epoch, Process = null, IsClosed = false },
             Desired = state.Desired.AfterPromotion().WithDemoted(term.Key),
             Demoted =
             [

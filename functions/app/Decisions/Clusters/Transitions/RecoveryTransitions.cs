@@ -138,12 +138,6 @@ internal static class RecoveryTransitions
                     ?? Demote(plan.OldPrimary, begin.OldPrimaryServerId) with
                     {
                         WasLossless = begin.WasLossless,
-                        WasStale =
-                            state
-                                is {
-                                    Term.IsProtected: true,
-                                    ActiveRecovery: { Code: AnalysisCode.OutdatedPrimary, IsForced: false }
-                                },
                         IsUnfenced = begin.IsUnfenced,
                         FilteredBy = plan.FilteredBy,
                         ProcessStartedAt = state.Work?.Request?.Process?.StartedAt,
@@ -160,7 +154,6 @@ internal static class RecoveryTransitions
                 RecoveryUid = begin.Uid,
                 At = now,
                 Clock = clock,
-                WasProtected = state.Term is { IsProtected: true } && plan.Loss.Verdict == LossVerdict.None,
                 LostItsSite = plan is { Kind: RecoveryKind.DeadPrimary, Site: not null },
                 Successor = plan.Candidate,
                 PromotedAt = plan.Steps.FirstOrDefault(s => s.Kind == PlanStepKind.WaitForApply)?.GtidSet ?? "",
@@ -326,8 +319,7 @@ internal static class RecoveryTransitions
                 Epoch = closed.Epoch,
                 DataEpoch = state.Term?.DataEpoch ?? 0,
                 Process = process,
-                Inherited = closed.Plan?.Steps.LastOrDefault(step => step.Kind == PlanStepKind.WaitForApply)?.GtidSet
-                    ?? "",
+
                 IsProtected = state.Term is { IsProtected: true },
             };
         }

@@ -39,10 +39,7 @@ internal static class UnfinishedTransitions
         var stopped = FindOpen(steps, StopsReplica, StartsReplica).Where(key => key != outcome.Successor);
         if (outcome.IsSuccessful)
         {
-            // A protected cluster brings back every member, so none stays stopped for an operator.
-            var leftBehind = closed.Term is { IsProtected: true }
-                ? []
-                : outcome.Plan?.LostReplicas.Select(lost => lost.Instance) ?? [];
+            var leftBehind = outcome.Plan?.LostReplicas.Select(lost => lost.Instance) ?? [];
             return Interrupt(closed, stopped.Except(leftBehind)) with { Unsettled = null };
         }
 
@@ -92,22 +89,6 @@ internal static class UnfinishedTransitions
 
         var moved = plan.Steps.Where(step => step.Kind is PlanStepKind.Repoint or PlanStepKind.WaitForApply);
         return Unsettle(Interrupt(closed, moved.Select(step => step.Target)), recovery);
-    }
-
-    /// <summary>
-    /// The decisions in which the running promotion can no longer be completed: its old primary has a new term, and its
-    /// candidates rejoin like former primaries.
-    /// </summary>
-    public static ClusterState Reinstate(ClusterState state, IReadOnlyList<InstanceKey> stranded, DateTimeOffset now)
-    {
-        var recovery = state.ActiveRecovery!;
-        var reinstated = state with
-        {
-            Term = state.Term! with { Key = recovery.Failed, At = now, Epoch = recovery.Epoch },
-            Demoted = [.. state.Demoted.Where(demoted => demoted.RecoveryUid != recovery.Uid || demoted.IsStranded)],
-            Unsettled = null,
-        };
-        return Owe(Strand(reinstated, recovery, stranded, now), recovery.Failed, now);
     }
 
     /// <summary>The decisions after an operation. A repair that was cut short may have left its replica stopped.</summary>
@@ -196,7 +177,6 @@ internal static class UnfinishedTransitions
                 Successor = recovery.Failed,
                 PromotedAt = FindCaughtUpSet(recovery.Plan, key),
                 IsStranded = true,
-                WasProtected = state.Term is { IsProtected: true },
             });
         return state with { Demoted = [.. state.Demoted, .. stranded] };
     }

@@ -52,7 +52,7 @@ public sealed class ClusterStateRepository(ITableStore store, ChangeFeedCache? c
         CancellationToken cancellationToken
     )
     {
-        if (store is BufferedTableStore { IsBuffering: true } && state.Term is not { IsProtected: true })
+        if (store is BufferedTableStore { IsBuffering: true } && !state.HoldsElections())
         {
             throw new StoreUnavailableException(
                 "The store cannot be written, and no agents keep the decisions of an unprotected cluster."

@@ -16,7 +16,6 @@ public sealed class DemotedPrimaryFencer(
     EpochSessionFactory sessions,
     RecoveryTimeline timeline,
     DemotionReview review,
-    DetachedTerm detached,
     ReturnedReplicas returned,
     StartThrottle starts,
     Ham4DbOptions options,
@@ -60,7 +59,7 @@ public sealed class DemotedPrimaryFencer(
         }
 
         var verdict = await review.ValidateAsync(demoted, client, cancellationToken);
-        if (verdict != DemotionVerdict.Stands || await detached.HasNewerTermAsync(demoted.Key))
+        if (verdict != DemotionVerdict.Stands)
         {
             return false;
         }

@@ -14,7 +14,6 @@ public sealed class DemotionReview(
     TopologyReader reader,
     FleetStore store,
     WriteFence fence,
-    FencedStarts fencedStarts,
     StartThrottle starts,
     Ham4DbOptions options,
     ILogger<DemotionReview> logger
@@ -37,7 +36,6 @@ public sealed class DemotionReview(
         }
 
         HoldAbsent(topology, state);
-        await fencedStarts.RunAsync(topology, cancellationToken);
 
         // The undo of a switchover also restores its candidate and the replicas that it has moved.
         if (
@@ -71,10 +69,6 @@ public sealed class DemotionReview(
         }
 
         var topology = await reader.ProbeAsync(cluster.Id, FailoverTimeouts.Probe, dead: null, cancellationToken);
-        if (IsReopenedByAgent(topology, state, demoted))
-        {
-            return DemotionVerdict.InDoubt;
-        }
         var verdict = Judge(topology, state, demoted);
         if (verdict != DemotionVerdict.IsPrimary)
         {
@@ -120,14 +114,6 @@ public sealed class DemotionReview(
         var successor = demoted.Successor ?? state.Term?.Key;
         return ActingPrimary.Judge(topology, demoted.Key, successor, demoted.Moved);
     }
-
-    // The candidate has not left it, so the resumed switchover undoes the rest.
-    private static bool IsReopenedByAgent(ClusterTopology topology, ClusterState state, DemotedInstance demoted) =>
-        state.Term is { IsProtected: true }
-        && state.FindUnsettled()?.Recovery is { Kind: RecoveryKind.PlannedTakeover, Plan.Candidate: { } key } change
-        && change.Failed == demoted.Key
-        && topology.Members.GetValueOrDefault(key) is { IsLastCheckValid: true } candidate
-        && !InterruptedPromotion.MayHaveTakenEffect(candidate.Snapshot);
 
     // A server that answers is fenced through SQL. The agents are not awaited, because their hosts may be dead.
     private void HoldAbsent(ClusterTopology topology, ClusterState state)

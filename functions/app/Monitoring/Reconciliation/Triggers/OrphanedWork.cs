@@ -99,11 +99,7 @@ public sealed class OrphanedWork(
         }
 
         // A switchover has also moved replicas and changed its candidate, which only its own undo reverts.
-        // In a protected cluster, only an undo under the locks keeps a manager that returns from completing the promotion.
-        if (
-            state.FindUnsettled() is { } unsettled
-            && (unsettled.Recovery.Kind == RecoveryKind.PlannedTakeover || state.Term is { IsProtected: true })
-        )
+        if (state.FindUnsettled()?.Recovery.Kind == RecoveryKind.PlannedTakeover)
         {
             return false;
         }

@@ -45,7 +45,6 @@ public sealed class RecoveryTrigger(
             return;
         }
 
-        topology = WithStoppedWitnesses(topology, cluster.State);
         var now = time.GetUtcNow();
         var requests = AutoRecoveryPolicy
             .Automatic(record.Findings, options, record.Name, record.Alias)
@@ -89,31 +88,6 @@ public sealed class RecoveryTrigger(
             precedence.NoteRecovery();
             Log.Recovering(logger, request.Primary, cluster.Id);
         }
-    }
-
-    // An abandoned failover has stopped its own witnesses. Starting them to testify again would renew the write lease.
-    private static ClusterTopology WithStoppedWitnesses(ClusterTopology topology, ClusterState state)
-    {
-        if (
-            state.LastRecovery is not { IsAbandoned: true, IsForced: false, Kind: RecoveryKind.DeadPrimary } left
-            || topology.Members.GetValueOrDefault(left.Failed)
-                is not { IsLastCheckValid: false, HoldsProtectedTerm: true } primary
-            || (!primary.IsUnseen && primary.Snapshot.SeenAt > left.StartedAt)
-        )
-        {
-            return topology;
-        }
-
-        var members = topology.Members.Values.Select(member => WasStopped(member) ? member.AsDisconnected() : member);
-        return new ClusterTopology(topology.ClusterId, members, topology.Alias)
-        {
-            FormerAlias = topology.FormerAlias,
-            Desired = topology.Desired,
-        };
-
-        bool WasStopped(ClusterMember member) =>
-            member.Snapshot.Replication?.Receiver == ReplicationThreadState.Stopped
-            && state.Desired.Find(member.Key) is { WasInterrupted: true };
     }
 
     // A demoted server may have a successor, unless its failover gave way to it and then found its data stale.

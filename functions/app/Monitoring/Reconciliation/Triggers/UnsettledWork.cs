@@ -10,7 +10,6 @@ public sealed class UnsettledWork(
     MonitoredCluster cluster,
     StartThrottle starts,
     FleetStore store,
-    AgentTestimony agents,
     GlobalSwitchCache globalSwitch,
     Ham4DbOptions options,
     TimeProvider time
@@ -41,15 +40,7 @@ public sealed class UnsettledWork(
         }
 
         var steps = await store.Steps.ListAsync(recovery.Uid, cancellationToken);
-        var interrupted = PromotionOutcomes.Describe(cluster.State, topology, recovery.Plan!, steps) with
-        {
-            Silent = SilentCandidate.Find(
-                topology,
-                recovery.Plan!,
-                recovery.StartedAt,
-                agents.HasSuspended(recovery.Failed)
-            ),
-        };
+        var interrupted = PromotionOutcomes.Describe(cluster.State, topology, recovery.Plan!, steps);
 
         // Without the shared store, the timeline has only the steps that this host wrote.
         var isKnown = store.DetachedSince is null || interrupted.Promoted.Count > 0 || !recovery.IsAbandoned;

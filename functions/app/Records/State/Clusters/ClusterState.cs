@@ -149,7 +149,7 @@ public sealed record ClusterState : StoredRecord
                     Key = last.Failed,
                     RecoveryUid = last.Uid,
                     At = last.StartedAt,
-                    WasProtected = Term is { IsProtected: true } && plan.Loss.Verdict == LossVerdict.None,
+                    WasProtected = HoldsElections() && plan.Loss.Verdict == LossVerdict.None,
                     LostItsSite = plan.Site is not null,
                     Successor = plan.Candidate,
                     PromotedAt = plan.Steps.FirstOrDefault(step => step.Kind == PlanStepKind.WaitForApply)?.GtidSet

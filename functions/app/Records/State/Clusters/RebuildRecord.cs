@@ -68,6 +68,16 @@ public sealed record RebuildRecord : StoredRecord
     /// <summary>Why it failed; empty if it has not.</summary>
     public string Error { get; init; } = "";
 
+    /// <summary>Whether the agent rewinds the server in place, so that no donor is copied first.</summary>
+    public bool Rewinds() =>
+        Request
+            is {
+                Mode: RebuildMode.Rebuild,
+                Donor: null,
+                FromBackup: false,
+                Instance.Engine: DatabaseEngine.PostgreSql
+            };
+
     /// <summary>Whether a step has failed, or the rebuild was canceled.</summary>
     public bool HasFailed() => Error.Length > 0;
 

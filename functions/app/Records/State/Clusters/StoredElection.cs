@@ -12,6 +12,9 @@ public sealed record StoredElection(string First, long Number) : StoredRecord
     public static StoredElection Of(TermRecord first) =>
         new(JsonSerializer.Serialize(first, ElectionJson.Default.TermRecord), first.Term);
 
+    /// <summary>Whether the agents have led a term of their own, so that a majority of them has taken its server over.</summary>
+    public bool HasBegun() => Number > ReadFirst().Term;
+
     /// <summary>Reads <see cref="First"/>.</summary>
     public TermRecord ReadFirst() => JsonSerializer.Deserialize(First, ElectionJson.Default.TermRecord)!;
 }

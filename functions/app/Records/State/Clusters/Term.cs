@@ -22,13 +22,7 @@ public sealed record Term(InstanceKey Key, DateTimeOffset At) : StoredRecord
     /// <summary>When a recovery ended that may have left the primary read-only (UTC); null once it is seen writable.</summary>
     public DateTimeOffset? OwedSince { get; init; }
 
-    /// <summary>
-    /// The transactions that a successor must have, even if the primary's commits were waiting when it failed: what it
-    /// took over at its promotion, or had logged when the members or their placement last changed. Empty if unknown.
-    /// </summary>
-    public string Inherited { get; init; } = "";
-
-    /// <summary>The cluster was protected, and only failures have happened to it since.</summary>
+    /// <summary>The cluster has met the conditions of protection, and only failures have happened to it since. Its agents are to elect.</summary>
     public bool IsProtected { get; init; }
 
     /// <summary>The epoch of the latest <c>ham4db resume --from</c>, which later terms keep; 0 if there has been none.</summary>

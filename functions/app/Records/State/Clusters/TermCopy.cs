@@ -35,63 +35,9 @@ public static class TermCopy
     /// <summary>Whether the first decisions are later than the second.</summary>
     public static bool IsNewer(ClusterState one, ClusterState other) => RankOf(one).CompareTo(RankOf(other)) > 0;
 
-    /// <summary>
-    /// Whether the agents' copy has a change of the primary that the decisions lack. It may be unfinished. Managers without the store
-    /// count their epochs separately, so a version cannot show that.
-    /// </summary>
-    public static bool HasUnknownChange(ClusterState copy, ClusterState state) =>
-        PromotionOf(copy) > PromotionOf(state)
-        || (FindOpenChange(copy) is { } change && IsOfSameTerm(copy, state, change) && !Knows(state, change));
-
-    /// <summary>Whether such a change may have promoted a server. The agents get its plan before it does.</summary>
-    public static bool HasUnknownPromotion(ClusterState copy, ClusterState state) =>
-        HasUnknownChange(copy, state)
-        && (PromotionOf(copy) > PromotionOf(state) || FindOpenChange(copy)?.Plan is not null);
-
-    /// <summary>Whether nothing may be decided before the agents' copy is adopted.</summary>
-    public static bool Supersedes(ClusterState copy, ClusterState state) =>
-        HasUnknownChange(copy, state) || IsAhead(copy, state) || HasEnded(copy, state);
-
-    /// <summary>Whether the copy has a later epoch, other than from repeating a change that the decisions have settled.</summary>
-    public static bool IsAhead(ClusterState copy, ClusterState state) =>
-        VersionOf(copy).Epoch > state.Epoch
-        && IsNewer(copy, state)
-        && (FindOpenChange(copy) is null || FindOpenChange(state) is not null);
-
-    /// <summary>Whether the decisions hold the end of a change of the primary, and the agents' copy does not.</summary>
-    public static bool IsCompletedBy(ClusterState copy, ClusterState state) =>
-        state.ActiveRecovery is null
-        && (
-            PromotionOf(state) > PromotionOf(copy)
-            || (copy.ActiveRecovery is { } active && Knows(state, active) && active.Epoch <= VersionOf(state).Epoch)
-        );
-
-    /// <summary>The newest of the copies. One from a minority counts only if it is newer than the decisions.</summary>
-    public static ClusterState? FindLatest(
-        IReadOnlyDictionary<InstanceKey, ClusterState?> answers,
-        ClusterState state
-    ) =>
-        FindNewest(answers)
-        ?? answers
-            .Values.OfType<ClusterState>()
-            .Where(copy => copy.Term is not null && IsNewer(copy, state))
-            .MaxBy(RankOf);
-
     /// <summary>The server that an unfinished change of the primary may have promoted.</summary>
     public static InstanceKey? FindCandidate(ClusterState copy) =>
         (copy.ActiveRecovery ?? copy.Unsettled?.Recovery)?.Plan?.Candidate;
-
-    /// <summary>The decisions with a revision that replaces a copy of the same epoch.</summary>
-    public static ClusterState Succeeding(ClusterState? copy, ClusterState state) =>
-        copy is not null
-        && VersionOf(copy).Epoch == VersionOf(state).Epoch
-        && copy.TermRevision >= state.TermRevision
-        && !IsSameStage(copy, state)
-            ? state with
-            {
-                TermRevision = copy.TermRevision + 1,
-            }
-            : state;
 
     /// <summary>
     /// The newest copy for which a majority of its own members has answered. A former primary that was discovered alone
@@ -127,36 +73,10 @@ public static class TermCopy
     private static (long Promotion, bool HasDecided, (long, long) Version) RankOf(ClusterState state) =>
         (PromotionOf(state), state.TermRevision > 0 || FindOpenChange(state)?.Plan is not null, VersionOf(state));
 
-    // The manager that ran the change has undone it, and the decisions still have it as running or in doubt.
-    private static bool HasEnded(ClusterState copy, ClusterState state) =>
-        FindOpenChange(state) is { } change
-        && FindOpenChange(copy) is null
-        && PromotionOf(copy) == PromotionOf(state)
-        && copy.LastRecovery is { IsAbandoned: false } last
-        && last.Uid == change.Uid
-        && last.Epoch >= change.Epoch;
-
     private static long PromotionOf(ClusterState state) => state.Term?.Epoch ?? 0;
 
     private static RecoveryRecord? FindOpenChange(ClusterState state) =>
         FindChange(state) ?? state.FindUnsettled()?.Recovery;
-
-    // A manager that has only observed the present primary does not know the epoch of its promotion.
-    private static bool IsOfSameTerm(ClusterState copy, ClusterState state, RecoveryRecord change) =>
-        PromotionOf(copy) == PromotionOf(state)
-        || (copy.Term?.Key == state.Term?.Key && change.Epoch > PromotionOf(state));
-
-    private static bool IsSameStage(ClusterState one, ClusterState other) =>
-        PromotionOf(one) == PromotionOf(other)
-        && FindChange(one)?.Uid == FindChange(other)?.Uid
-        && FindChange(one)?.Plan?.Candidate == FindChange(other)?.Plan?.Candidate;
-
-    // A local copy can have been made between the start of a recovery and its plan.
-    private static bool Knows(ClusterState state, RecoveryRecord change) =>
-        Array.Find([state.ActiveRecovery, state.Unsettled?.Recovery, state.LastRecovery], own => own?.Uid == change.Uid)
-            is { } known
-            ? known.Plan is not null || change.Plan is null
-            : state.RecentRecoveries.Any(recent => recent.Uid == change.Uid);
 
     /// <summary>Whether the reconciler is working on a replica that was running, and may have stopped it.</summary>
     public static bool IsBeingRepaired(ClusterState state, InstanceKey key) =>

@@ -19,6 +19,9 @@ public sealed record ManagerRecord(string Name, string Address, long Beat, DateT
     /// <summary>It reads the store's unlogged rows. An earlier release does not, and would miss the heartbeats there.</summary>
     public bool ReadsUnloggedRows { get; init; }
 
+    /// <summary>It leaves the choice of a primary to the agents of a protected cluster. An earlier release does not.</summary>
+    public bool HoldsElections { get; init; }
+
     /// <summary>Its certificates whose renewal is overdue.</summary>
     public IReadOnlyList<ExpiringCertificate> ExpiringCertificates { get; init; } = [];
 

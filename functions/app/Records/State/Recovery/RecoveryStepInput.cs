@@ -8,6 +8,9 @@ namespace Ham4Db.Functions.Records;
 /// <param name="Plan">The plan to execute; null while there is none.</param>
 public sealed record RecoveryStepInput(EpochTicket Ticket, RecoveryRequest Request, RecoveryPlan? Plan = null)
 {
+    /// <summary>An earlier run of the recovery made the plan, and may have executed a part of it.</summary>
+    public bool HasInheritedPlan { get; init; }
+
     /// <summary>The process that prepared the plan.</summary>
     public string PreparedBy { get; init; } = "";
 
