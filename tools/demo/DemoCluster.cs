@@ -211,6 +211,8 @@ internal sealed class DemoCluster : IAsyncDisposable
                 {
                     PostgreSQLTopologyUser = PostgreSqlAccounts.ManagerUser,
                     PostgreSQLTopologyPassword = PostgreSqlAccounts.ManagerPassword,
+                    PostgreSQLReplicationUser = PostgreSqlAccounts.ReplicationUser,
+                    PostgreSQLReplicationPassword = PostgreSqlAccounts.ReplicationPassword,
                     PostgreSQLTopologySSLMode = "disable",
                     AgentToken = NodeAgent.Token,
                 },

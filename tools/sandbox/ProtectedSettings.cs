@@ -1,5 +1,3 @@
-using Ham4Db.Topologies.PostgreSql;
-
 namespace Ham4Db.Topologies;
 
 /// <summary>What the servers of a topology need beyond their usual settings to be a protected cluster.</summary>
@@ -31,10 +29,6 @@ public static class ProtectedSettings
         await server.AddSettingsAsync(InertStart);
         await MySqlAgent.CreateAccountAsync(server, "ALL", " WITH GRANT OPTION");
     }
-
-    /// <summary>Gives the agents of a running cluster the privileges for elections.</summary>
-    public static Task AllowVotingAsync(PostgreSqlTopology topology) =>
-        topology.Primary.ExecuteAsync($"ALTER ROLE {PostgreSqlAccounts.ManagerUser} SUPERUSER", CancellationToken.None);
 
     /// <summary>The value of <see cref="TopologyOptions.ExtraSettings"/>.</summary>
     public static Dictionary<int, IReadOnlyList<string>> Of(ServerFlavor flavor, TopologyLayout layout) =>

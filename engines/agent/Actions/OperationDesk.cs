@@ -3,7 +3,6 @@ using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using Ham4Db.Agent.Commands;
-using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
 

@@ -1,5 +1,4 @@
 using Ham4Db.Core.Model;
-using Ham4Db.Core.Reconciliation;
 using Ham4Db.Core.Sites;
 
 namespace Ham4Db.Core.Planning;

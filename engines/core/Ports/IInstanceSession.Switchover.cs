@@ -9,6 +9,11 @@ public partial interface IInstanceSession
     /// </summary>
     Task StopWritesAsync(TimeSpan budget, CancellationToken cancellationToken);
 
+    /// <summary>Ends the clients that hold up another session's switch to read-only, if all can be rolled back within the limit.</summary>
+    /// <returns>Who may still hold it up; empty for nobody.</returns>
+    Task<string> EndBlockingClientsAsync(TimeSpan rollbackLimit, CancellationToken cancellationToken) =>
+        Task.FromResult("");
+
     /// <summary>
     /// Keeps a read-only primary from acknowledging the commits of clients that override read-only mode, until it is
     /// made writable. Only PostgreSQL needs and has this.

@@ -7,7 +7,7 @@ namespace Ham4Db.Engines.MySql.Sessions;
 
 /// <summary>
 /// Ends the connections of all who could write, privileged accounts too: read_only does not bind those, and monitoring and scheduled jobs often have them.
-/// Left alone are replication in both directions, the server's own threads and all connections of the manager's account.
+/// Left alone are replication in both directions, the server's own threads, the agent's session for elections, and all connections of the manager's account.
 /// </summary>
 internal static class ClientConnections
 {
@@ -25,6 +25,7 @@ internal static class ClientConnections
     public const string IsClient = $"""
         ID <> CONNECTION_ID() AND COMMAND NOT IN ('Binlog Dump', 'Binlog Dump GTID', 'Daemon', 'Register Slave', 'Register Replica', 'Slave_IO', 'Slave_SQL', 'Slave_worker', 'Killed')
         AND USER NOT IN ('system user', 'event_scheduler', 'unauthenticated user', 'mysql.session', 'mysql.sys', 'mysql.infoschema', 'mariadb.sys', SUBSTRING_INDEX(USER(), '@', 1))
+        AND ID <> COALESCE(IS_USED_LOCK('ham4db_election'), 0)
         AND USER NOT IN (SELECT USER FROM information_schema.PROCESSLIST WHERE {ChannelOptionReader.IsApplierThread})
         """;
 

@@ -75,6 +75,10 @@ internal sealed partial class MySqlSession
     }
 
     /// <inheritdoc/>
+    public Task<string> EndBlockingClientsAsync(TimeSpan rollbackLimit, CancellationToken cancellationToken) =>
+        ClearTheWayAsync(switching: null, rollbackLimit, cancellationToken);
+
+    /// <inheritdoc/>
     public async Task VerifyWriteStopAsync(TimeSpan budget, bool isStrict, CancellationToken cancellationToken)
     {
         var exemptions = await ReadExemptionsAsync(cancellationToken);
@@ -125,7 +129,7 @@ internal sealed partial class MySqlSession
     /// <summary>Kills the clients, if all of them can be rolled back in time.</summary>
     /// <returns>Who may still hold up the switch; empty for nobody.</returns>
     private async Task<string> ClearTheWayAsync(
-        Task switching,
+        Task? switching,
         TimeSpan rollbackLimit,
         CancellationToken cancellationToken
     )
@@ -145,6 +149,11 @@ internal sealed partial class MySqlSession
             if (ended.Left.Count > 0)
             {
                 return $"These clients could not be disconnected: {string.Join("; ", ended.Left)}.";
+            }
+
+            if (switching is null)
+            {
+                return "";
             }
 
             // Commits that wait for an acknowledgment outlive their clients.

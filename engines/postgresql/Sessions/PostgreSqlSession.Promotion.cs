@@ -1,7 +1,5 @@
 using Ham4Db.Core.Ports;
-using Ham4Db.Engines.PostgreSql.Connections;
 using Ham4Db.Engines.PostgreSql.Slots;
-using Npgsql;
 
 namespace Ham4Db.Engines.PostgreSql.Sessions;
 

@@ -55,7 +55,6 @@ internal sealed record BenchServers(
     {
         if (Owner is PostgreSqlTopology nodes)
         {
-            await ProtectedSettings.AllowVotingAsync(nodes);
             await Agents.StartAsync(nodes, managers);
             return;
         }
@@ -96,6 +95,8 @@ internal sealed record BenchServers(
             {
                 ["PostgreSQLTopologyUser"] = PostgreSqlAccounts.ManagerUser,
                 ["PostgreSQLTopologyPassword"] = PostgreSqlAccounts.ManagerPassword,
+                ["PostgreSQLReplicationUser"] = PostgreSqlAccounts.ReplicationUser,
+                ["PostgreSQLReplicationPassword"] = PostgreSqlAccounts.ReplicationPassword,
                 ["PostgreSQLTopologySSLMode"] = "disable",
             }
         );

@@ -32,6 +32,8 @@ internal sealed class PostgreSqlLabFleet : LabFleet
         {
             ["PostgreSQLTopologyUser"] = PostgreSqlAccounts.ManagerUser,
             ["PostgreSQLTopologyPassword"] = PostgreSqlAccounts.ManagerPassword,
+            ["PostgreSQLReplicationUser"] = PostgreSqlAccounts.ReplicationUser,
+            ["PostgreSQLReplicationPassword"] = PostgreSqlAccounts.ReplicationPassword,
             ["PostgreSQLTopologySSLMode"] = "disable",
             ["AgentToken"] = NodeAgent.Token,
             ["AgentAllowPlaintext"] = true,
@@ -100,7 +102,6 @@ internal sealed class PostgreSqlLabFleet : LabFleet
 
     protected override async Task PrepareAsync(Round round)
     {
-        await (round.IsProtected ? ProtectedSettings.AllowVotingAsync(_topology) : Task.CompletedTask);
         if (round.Has(Trait.WalArchive))
         {
             var archive = Directory.CreateDirectory(Path.Combine(_topology.Folder, "archive"));

@@ -35,6 +35,8 @@ public sealed class ProtectionTests
             {
                 ["PostgreSQLTopologyUser"] = PostgreSqlAccounts.ManagerUser,
                 ["PostgreSQLTopologyPassword"] = PostgreSqlAccounts.ManagerPassword,
+                ["PostgreSQLReplicationUser"] = PostgreSqlAccounts.ReplicationUser,
+                ["PostgreSQLReplicationPassword"] = PostgreSqlAccounts.ReplicationPassword,
             }
         );
         await cluster.Manager.StartAsync();
@@ -64,12 +66,6 @@ public sealed class ProtectionTests
                 await node.ExecuteAsync("SELECT pg_reload_conf()", Token);
             }
 
-            Assert.Contains(
-                "must be a superuser",
-                await cluster.CheckUntilAsync("no-elections"),
-                StringComparison.Ordinal
-            );
-            await ProtectedSettings.AllowVotingAsync(topology);
             await AssertProtectedAsync(cluster);
             await new OutrunReplica(cluster).RunAsync(primary, topology.Nodes[2]);
             await AssertStaysProtectedAsync(cluster, topology.Nodes[1]);

@@ -34,28 +34,17 @@ public sealed class RestoredPrimaryTests
     }
 
     [LongFact]
-    public async Task An_agent_that_keeps_running_stops_it_before_a_standby_connects()
+    public async Task One_from_the_current_term_starts_read_only_and_is_replaced()
     {
         await using var lab = await SiteLab.StartAsync("postgresql", far: 0);
         var server = (PostgreSqlNode)lab.Servers[0];
-        var mark = Path.Combine(server.DataFolder, "ham4db.mark");
-        await lab.Cluster.WaitAsync("the mark", () => Task.FromResult(File.Exists(mark)));
         var backup = await DataCopy.TakeAsync(server, Token);
-        var copied = File.GetLastWriteTimeUtc(mark);
-        await lab.Cluster.WaitAsync("a newer mark", () => Task.FromResult(File.GetLastWriteTimeUtc(mark) > copied));
-        lab.Manager.Kill();
-
-        // An ordinary restart needs no manager.
-        await server.RestartAsync(Token);
         await server.ExecuteAsync("CREATE TABLE newer_than_backup ()", Token);
+        lab.Manager.Kill();
         await server.StopAsync(Token);
         backup.Restore();
-
-        // The start fails or succeeds, depending on when the agent stops the server.
-        await Record.ExceptionAsync(() => server.StartAsync(Token));
-        await lab.Cluster.WaitAsync("the fence", () =>
-            Task.FromResult(!server.IsRunning && File.Exists(Path.Combine(server.DataFolder, "standby.signal")))
-        );
+        await server.StartAsync(Token);
+        Assert.Equal("on", await server.QueryAsync<string>("SHOW transaction_read_only", Token));
         await lab.Manager.StartAsync();
 
         var primary = await AwaitReplacementAsync(lab);

@@ -54,13 +54,13 @@ internal sealed class PostgreSqlSiteLab : SiteLab
 
     public override async Task<IEnumerable<int>> ReadAcknowledgersAsync(int primary)
     {
-        var names = await _topology!
+        var hosts = await _topology!
             .Nodes[primary]
             .QueryAsync<string[]>(
-                "SELECT array(SELECT application_name FROM pg_stat_replication WHERE sync_state <> 'async')",
+                "SELECT array(SELECT host(client_addr) FROM pg_stat_replication WHERE sync_state <> 'async')",
                 Token
             );
-        return Enumerable.Range(0, Servers.Count).Where(server => names!.Contains(_topology.Nodes[server].Name));
+        return Enumerable.Range(0, Servers.Count).Where(server => hosts!.Contains(Servers[server].Host));
     }
 
     protected override async Task<Dictionary<string, object>> StartServersAsync(
@@ -81,12 +81,13 @@ internal sealed class PostgreSqlSiteLab : SiteLab
             },
             Token
         );
-        await ProtectedSettings.AllowVotingAsync(_topology);
         _agents = new Process?[hosts.Count];
         return new()
         {
             ["PostgreSQLTopologyUser"] = PostgreSqlAccounts.ManagerUser,
             ["PostgreSQLTopologyPassword"] = PostgreSqlAccounts.ManagerPassword,
+            ["PostgreSQLReplicationUser"] = PostgreSqlAccounts.ReplicationUser,
+            ["PostgreSQLReplicationPassword"] = PostgreSqlAccounts.ReplicationPassword,
         };
     }
 

@@ -25,7 +25,7 @@ internal sealed record Scenario(int Seed, Setup Setup, IReadOnlyList<Fault> Faul
         var document = JsonNode.Parse(File.ReadAllText(file));
 
         // Earlier releases wrote this setting, for a mechanism that elections have replaced.
-        ((document as JsonObject)?["Setup"] as JsonObject)?.Remove("BackupsLackMark");
+        ((document as JsonObject)?[nameof(Setup)] as JsonObject)?.Remove("BackupsLackMark");
         var scenario = document.Deserialize<Scenario>(Json) ?? throw new JsonException("It holds no scenario.");
         return scenario.FindProblem() is { } problem ? throw new JsonException(problem) : scenario;
     }

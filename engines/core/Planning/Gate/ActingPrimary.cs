@@ -1,4 +1,3 @@
-using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Model;
 
 namespace Ham4Db.Core.Planning;

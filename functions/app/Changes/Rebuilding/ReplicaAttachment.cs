@@ -1,5 +1,4 @@
 using Ham4Db.Core.Gtid;
-using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Rebuilding;
 using Ham4Db.Core.Sites;

@@ -1,5 +1,3 @@
-using Ham4Db.Functions.Fleet;
-
 namespace Ham4Db.Functions.Decisions;
 
 /// <content>Terms that no promotion of this manager begins.</content>

@@ -12,7 +12,19 @@ internal static class StoredProtection
     /// <summary>The verdict that is shown. Only the agents' elections protect a cluster.</summary>
     public static ClusterProtection Of(ClusterView view, GlobalSwitch global)
     {
-        var protection = Of(view, global, view.Topology, view.Record.Setups);
+        var protection = WithElections(view, OfConditions(view, global, view.Topology, view.Record.Setups));
+        return protection with
+        {
+            IsFailingOver =
+                protection is { ElectionTerm: not null, IsProtected: false }
+                && HasPrimaryFailed(view)
+                && protection.IsOnlyImpaired(),
+        };
+    }
+
+    /// <summary>Adds the last condition to a verdict: the agents have begun to elect the primary.</summary>
+    public static ClusterProtection WithElections(ClusterView view, ClusterProtection protection)
+    {
         if (view.State.Term is not { IsProtected: true, Election: { } election } || !election.HasBegun())
         {
             return !protection.IsProtected ? protection
@@ -22,7 +34,6 @@ internal static class StoredProtection
 
         return protection with
         {
-            IsFailingOver = HasPrimaryFailed(view) && !protection.IsProtected && protection.IsOnlyImpaired(),
             ElectionTerm = election.Number,
         };
     }
@@ -39,7 +50,7 @@ internal static class StoredProtection
         || view.Now - view.State.LastRecovery?.EndedAt < TimeToReturn;
 
     /// <summary>The verdict on these observations alone.</summary>
-    public static ClusterProtection Of(
+    public static ClusterProtection OfConditions(
         ClusterView view,
         GlobalSwitch global,
         ClusterTopology topology,

@@ -1,6 +1,5 @@
 using Ham4Db.Election.Managers;
 using Ham4Db.Functions.Changes;
-using Ham4Db.Functions.Configuration;
 using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;

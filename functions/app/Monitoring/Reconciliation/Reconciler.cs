@@ -216,7 +216,12 @@ public sealed class Reconciler(
 
         var now = time.GetUtcNow();
         var view = new ClusterView(record, topology, cluster.State, new Heartbeat(now, "", 0), options, now);
-        return StoredProtection.Of(view, await globalSwitch.ReadAsync(cancellationToken), topology, record.Setups);
+        return StoredProtection.OfConditions(
+            view,
+            await globalSwitch.ReadAsync(cancellationToken),
+            topology,
+            record.Setups
+        );
     }
 
     private async Task ReleaseCommitsAsync(ClusterTopology topology, CancellationToken cancellationToken)

@@ -1,7 +1,4 @@
-using Ham4Db.Core.Gtid;
-using Ham4Db.Core.Planning;
 using Ham4Db.Core.Protection;
-using Ham4Db.Core.Reconciliation;
 using Ham4Db.Functions.Publishing;
 
 namespace Ham4Db.Functions.Monitoring;

@@ -144,9 +144,8 @@ internal sealed class ClusterSteps(
         var topology = await ProbeAsync(attempt);
         var view = await ViewAsync(topology, attempt.Cancellation);
         var global = await store.GlobalSwitch.GetAsync(attempt.Cancellation);
-        var fresh = Relevant(
-            StoredProtection.Of(view, global, topology, await inspection.InspectAsync(topology, attempt.Cancellation))
-        );
+        var setups = await inspection.InspectAsync(topology, attempt.Cancellation);
+        var fresh = Relevant(StoredProtection.OfConditions(view, global, topology, setups));
         if (fresh.Count > 0 && fresh.TrueForAll(lack => lack.IsAboutPrivileges()))
         {
             throw OperationException.Refused($"Ham4Db revokes no privileges. {Describe(fresh)}");

@@ -1,4 +1,3 @@
-using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Decisions;
 using Ham4Db.Functions.Fleet;

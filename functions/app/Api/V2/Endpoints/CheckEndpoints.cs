@@ -93,7 +93,8 @@ internal sealed class CheckEndpoints(
         var setups = await inspection.InspectAsync(topology, cancellationToken);
         lines.AddRange(await settings.CheckAsync(topology, setups, cancellationToken));
         lines.AddRange(StandbyStarts.Check(topology, setups));
-        var protection = StoredProtection.Of(view, global, topology, setups);
+        var conditions = StoredProtection.OfConditions(view, global, topology, setups);
+        var protection = StoredProtection.WithElections(view, conditions);
         if (store.DetachedSince is null)
         {
             lines.AddRange(

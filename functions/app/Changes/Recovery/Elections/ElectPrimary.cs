@@ -283,6 +283,11 @@ public sealed class ElectPrimary(
             startedAt
         );
         await watching;
+        if (request.Kind == RecoveryKind.PlannedTakeover)
+        {
+            await switchovers.DisconnectAsync(input.Ticket, request.Primary, cancellationToken);
+        }
+
         await TryResumeEventsAsync(input.Ticket, successor, cancellationToken);
         return outcome with { Successor = successor, Plan = plan };
     }

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Ports;
 using Ham4Db.Election;
+using Ham4Db.Functions.Decisions;
 using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Publishing;
 
@@ -29,10 +30,10 @@ public sealed class ElectedSwitchover(
     {
         var plan = input.Plan!;
         var budget = Switchover.BudgetOf(plan);
-        await using (var old = await sessions.OpenAsync(input.Ticket, plan.OldPrimary, cancellationToken))
+        await using var old = await sessions.OpenAsync(input.Ticket, plan.OldPrimary, cancellationToken);
         await using (var candidate = await sessions.OpenAsync(input.Ticket, plan.Candidate!.Value, cancellationToken))
         {
-            await catchUp.BeforeElectionAsync(plan, old, candidate.Session, cancellationToken);
+            await catchUp.BeforeElectionAsync(input, old, candidate, cancellationToken);
         }
 
         var agent = driver.VoterOf(topology, record.Rules.Find(record.Primary)!);
@@ -42,10 +43,12 @@ public sealed class ElectedSwitchover(
             );
         var startedAt = time.GetUtcNow();
         var left = (budget - await routers.HoldAsync(input.Ticket, budget, cancellationToken)) * ShareOfBudget;
-        var isPaused = await agent.PauseAsync(record.Term, left, report.Ticket) is not null;
+        var pausing = agent.PauseAsync(record.Term, left, report.Ticket);
+        var obstacles = await ClearTheWayAsync(old, pausing, budget, cancellationToken);
+        var isPaused = await pausing is not null;
         var error = isPaused
             ? ""
-            : $"The agent of {plan.OldPrimary} has not confirmed the write stop, and ends it by itself.";
+            : $"The agent of {plan.OldPrimary} has not confirmed the write stop, and ends it by itself. {obstacles}".TrimEnd();
 
         // Clients are waiting, so the election does not wait for the store.
         _ = RecordAsync();
@@ -67,5 +70,48 @@ public sealed class ElectedSwitchover(
                 .ConfigureAwait(
                     ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
                 );
+    }
+
+    /// <summary>Disconnects the clients of a former MySQL primary, so that their pools find the new one.</summary>
+    /// <remarks>A PostgreSQL primary has been restarted by then.</remarks>
+    public async Task DisconnectAsync(EpochTicket ticket, InstanceKey former, CancellationToken cancellationToken)
+    {
+        if (former.Engine != DatabaseEngine.MySql)
+        {
+            return;
+        }
+
+        try
+        {
+            await using var old = await sessions.OpenAsync(ticket, former, cancellationToken);
+            await old.Session.KillClientConnectionsAsync(cancellationToken);
+        }
+        catch (Exception exception)
+            when (exception is InstanceOperationException or InstanceUnreachableException or RecoveryStoppedException)
+        {
+            // The server is read-only and has no acknowledger, so a remaining client cannot commit.
+        }
+    }
+
+    // MySQL's switch to read-only waits for table locks and running writes, and the agent kills nobody.
+    private async Task<string> ClearTheWayAsync(
+        EpochSession old,
+        Task pausing,
+        TimeSpan budget,
+        CancellationToken cancellationToken
+    )
+    {
+        await Task.WhenAny(pausing, Task.Delay(budget / 5, time, cancellationToken));
+        if (pausing.IsCompleted || old.Key.Engine != DatabaseEngine.MySql)
+        {
+            return "";
+        }
+
+        var obstacles = "";
+        await old.FollowUpAsync(
+            async session => obstacles = await session.EndBlockingClientsAsync(budget / 4, cancellationToken),
+            cancellationToken
+        );
+        return obstacles;
     }
 }

@@ -1,7 +1,6 @@
 using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
-using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Changes;
 

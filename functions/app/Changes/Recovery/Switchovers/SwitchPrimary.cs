@@ -1,4 +1,3 @@
-using Ham4Db.Core.Gtid;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Decisions;

@@ -1,5 +1,6 @@
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
+using Ham4Db.Functions.Decisions;
 
 namespace Ham4Db.Functions.Changes;
 
@@ -10,9 +11,15 @@ internal sealed class SwitchoverArchive(EngineRegistry engines, TimeProvider tim
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(90);
 
     /// <summary>Runs while clients still write.</summary>
-    public async Task PrepareAsync(Switchover switchover, IUncheckedSession old, CancellationToken cancellationToken)
+    public async Task PrepareAsync(
+        RecoveryPlan plan,
+        EpochSession candidate,
+        IUncheckedSession old,
+        IEnumerable<InstanceKey> living,
+        CancellationToken cancellationToken
+    )
     {
-        if (switchover.Plan.Switchover is not { UsesArchive: true })
+        if (plan.Switchover is not { UsesArchive: true, ShutsDown: var shutsDown })
         {
             return;
         }
@@ -20,17 +27,13 @@ internal sealed class SwitchoverArchive(EngineRegistry engines, TimeProvider tim
         var archive = await old.ReadArchiveUseAsync(cancellationToken);
         if (archive is not { CanBypass: true })
         {
-            await Task.Delay(
-                switchover.ShutsDown ? TimeSpan.Zero : ArchiveRules.FindDelay(archive),
-                time,
-                cancellationToken
-            );
+            await Task.Delay(shutsDown ? TimeSpan.Zero : ArchiveRules.FindDelay(archive), time, cancellationToken);
             return;
         }
 
-        await switchover.Candidate.EnsureInChargeAsync(cancellationToken);
-        var moved = switchover.Plan.Steps.Where(step => step.Kind == PlanStepKind.Repoint).Select(step => step.Target);
-        var standbys = switchover.Claim.Living.Union(moved).Where(key => key != old.Key || switchover.ShutsDown);
+        await candidate.EnsureInChargeAsync(cancellationToken);
+        var moved = plan.Steps.Where(step => step.Kind == PlanStepKind.Repoint).Select(step => step.Target);
+        var standbys = living.Union(moved).Where(key => key != old.Key || shutsDown);
         await Task.WhenAll(standbys.Select(BypassAsync));
 
         async Task BypassAsync(InstanceKey key)
@@ -39,8 +42,8 @@ internal sealed class SwitchoverArchive(EngineRegistry engines, TimeProvider tim
                 .For(key)
                 .OpenUncheckedAsync(key, ProbeTimeouts.Patient, cancellationToken);
             await session.BypassArchiveAsync(
-                switchover.Budget + Margin,
-                key == switchover.Candidate.Key,
+                Switchover.BudgetOf(plan) + Margin,
+                key == candidate.Key,
                 cancellationToken
             );
         }

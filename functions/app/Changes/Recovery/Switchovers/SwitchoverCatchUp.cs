@@ -42,18 +42,18 @@ public sealed class SwitchoverCatchUp(
     /// <summary>The same where the agents elect the primary, and move the replicas themselves.</summary>
     /// <exception cref="InstanceOperationException">The write stop would not fit into its budget.</exception>
     internal Task BeforeElectionAsync(
-        RecoveryPlan plan,
+        RecoveryStepInput input,
         EpochSession old,
-        IUncheckedSession candidate,
+        EpochSession candidate,
         CancellationToken cancellationToken
     ) =>
         WhileWritingAsync(
             old,
             async waiting =>
             {
-                await engines.For(old.Key).PingAsync(candidate.Key, FailoverTimeouts.Probe, waiting);
-                await DrainAsync(old.Session, Switchover.BudgetOf(plan), waiting);
-                await CatchUpAsync(plan, candidate, old.Session, waiting);
+                var plan = input.Plan!;
+                await PrepareAsync(input, candidate, old.Session, [candidate.Key], waiting);
+                await CatchUpAsync(plan, candidate.Session, old.Session, waiting);
                 await EnsureNoHarmAsync(plan, old.Session, waiting);
             },
             cancellationToken
@@ -102,17 +102,30 @@ public sealed class SwitchoverCatchUp(
         await waiting.CancelAsync();
     }
 
-    private async Task WaitAsync(Switchover switchover, IUncheckedSession old, CancellationToken cancellationToken)
+    private async Task PrepareAsync(
+        RecoveryStepInput input,
+        EpochSession candidate,
+        IUncheckedSession old,
+        IEnumerable<InstanceKey> living,
+        CancellationToken cancellationToken
+    )
     {
+        var (plan, engine) = (input.Plan!, engines.For(old.Key));
+
         // A ping starts the watch that tells a restart of the new primary from a kill.
-        await engines.For(old.Key).PingAsync(switchover.Candidate.Key, FailoverTimeouts.Probe, cancellationToken);
-        if (switchover.ShutsDown)
+        await engine.PingAsync(candidate.Key, FailoverTimeouts.Probe, cancellationToken);
+        if (plan.Switchover is { ShutsDown: true })
         {
-            await engines.For(old.Key).CleanShutdown!.PrepareAsync(old.Key, switchover.Order, cancellationToken);
+            await engine.CleanShutdown!.PrepareAsync(old.Key, Switchover.OrderOf(input), cancellationToken);
         }
 
-        await new SwitchoverArchive(engines, time).PrepareAsync(switchover, old, cancellationToken);
-        await DrainAsync(old, switchover.Budget, cancellationToken);
+        await new SwitchoverArchive(engines, time).PrepareAsync(plan, candidate, old, living, cancellationToken);
+        await DrainAsync(old, Switchover.BudgetOf(plan), cancellationToken);
+    }
+
+    private async Task WaitAsync(Switchover switchover, IUncheckedSession old, CancellationToken cancellationToken)
+    {
+        await PrepareAsync(switchover.Input, switchover.Candidate, old, switchover.Claim.Living, cancellationToken);
 
         // Where commits are stuck, the probes of the catch-up would be too.
         var probed = await engines.For(old.Key).ProbeAsync(old.Key, ProbeTimeouts.Patient, cancellationToken);
