@@ -337,7 +337,9 @@ public sealed class SetupTests(Supplies supplies)
         await shop.FollowManualAsync();
         await shop.StartWritingAsync();
 
-        await shop.SurviveAsync("upgrade of the manager", () => lab.InstallAsync("m1"));
+        // Only elections protect a cluster, and they need the upgraded agents.
+        const string Lack = "shop: no-elections";
+        await shop.SurviveAsync("upgrade of the manager", () => lab.InstallAsync("m1"), Lack);
         Assert.Contains(
             "too old",
             await lab.RefusedAsync("m1", "ham4db set shop max_connections=400"),
@@ -345,11 +347,16 @@ public sealed class SetupTests(Supplies supplies)
         );
         foreach (var host in lab.Hosts.Except(["m1"]))
         {
-            await shop.SurviveAsync($"upgrade of {host}", () => lab.InstallAsync(host));
+            await shop.SurviveAsync($"upgrade of {host}", () => lab.InstallAsync(host), $"{Lack}|Protected: 1 of 1");
         }
 
         await shop.SurviveAsync("upgrade steps", async () =>
         {
+            foreach (var host in Servers)
+            {
+                await shop.RunAsync(host, "ham4db-agent refresh");
+            }
+
             await shop.RunAsync("m1", "ham4db protect shop");
             await shop.RunAsync("lb1", Manual.Commands.Single(line => line.Host == "lb1").Command);
         });

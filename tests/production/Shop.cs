@@ -135,14 +135,14 @@ internal sealed partial class Shop(Lab lab) : IDisposable
     }
 
     /// <summary>Does something, and then waits without acting until the cluster is whole and has every acknowledged row.</summary>
-    public async Task SurviveAsync(string name, Func<Task> act)
+    public async Task SurviveAsync(string name, Func<Task> act, string verdict = "Protected: 1 of 1")
     {
         var began = DateTimeOffset.UtcNow;
         await act();
         await UntilWrittenAsync(DateTimeOffset.UtcNow);
         await lab.UntilAsync(
             "m1",
-            $"status=$(ham4db status); echo \"$status\"; grep -q '{Servers.Count} instances: all healthy' <<<$status; grep -q 'Protected: 1 of 1' <<<$status"
+            $"status=$(ham4db status); echo \"$status\"; grep -q '{Servers.Count} instances: all healthy' <<<$status; grep -qE '{verdict}' <<<$status"
         );
         await AssertCompleteAsync(name, began);
     }

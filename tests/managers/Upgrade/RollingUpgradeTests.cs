@@ -71,6 +71,8 @@ public sealed class RollingUpgradeTests : IAsyncDisposable
             {
                 ["PostgreSQLTopologyUser"] = PostgreSqlAccounts.ManagerUser,
                 ["PostgreSQLTopologyPassword"] = PostgreSqlAccounts.ManagerPassword,
+                ["PostgreSQLReplicationUser"] = PostgreSqlAccounts.ReplicationUser,
+                ["PostgreSQLReplicationPassword"] = PostgreSqlAccounts.ReplicationPassword,
                 ["RecoveryPeriodBlockSeconds"] = 1,
             }
         );

@@ -185,7 +185,7 @@ public sealed class TermExchange(
         foreach (
             var key in copy
                 .Desired.Members.Select(member => member.Key)
-                .Where(key => key != copy.Term!.Key)
+                .Where(key => key != copy.Term!.Key || IsUnnamed(key))
                 .Union(copy.Demoted.Where(demoted => !demoted.IsForgotten).Select(demoted => demoted.Key))
         )
         {
@@ -193,6 +193,7 @@ public sealed class TermExchange(
             var unseen = UnseenSource.Of(key, demotion?.PromotedAt ?? "", demotion?.At ?? now, sibling, now);
             if (
                 demotion is null
+                && key != copy.Term!.Key
                 && key != TermCopy.FindCandidate(copy)
                 && copy.FindSite(key) == copy.FindSite(copy.Term!.Key)
             )
@@ -206,6 +207,9 @@ public sealed class TermExchange(
         }
 
         await StoreAsync(copy, client, cancellationToken);
+
+        // The agents may have replaced the copy's primary since, and then no replica leads to it.
+        bool IsUnnamed(InstanceKey primary) => copy.HoldsElections() && !Members.Contains(primary);
     }
 
     private Task<bool> StoreAsync(ClusterState copy, DurableTaskClient client, CancellationToken cancellationToken) =>
