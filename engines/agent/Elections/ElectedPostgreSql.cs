@@ -28,6 +28,7 @@ internal sealed class ElectedPostgreSql(
     private readonly PostgreSqlServer _server = new(options, programs);
     private readonly string _folder = PostgreSqlStart.FolderOf(options);
     private bool _isPrepared;
+    private long _startedForTerm;
 
     private DatabaseOptions Database => _options.Database;
 
@@ -155,6 +156,13 @@ internal sealed class ElectedPostgreSql(
             await PostgreSqlStart.PrepareAsync(_options);
             _isPrepared = true;
         }
+
+        // A replaced primary rejoins automatically, even where the agent restarts no other crashed server.
+        if (!_options.Restart.Enabled && _startedForTerm != state.Promised && HasCrashedInEarlierTerm(state))
+        {
+            _startedForTerm = state.Promised;
+            await StartAsync();
+        }
     }
 
     protected override async Task<bool> StopServerAsync(TimeSpan timeout)
@@ -200,4 +208,10 @@ internal sealed class ElectedPostgreSql(
             .Settings.Read()
             .Where(setting => setting.Key is "primary_conninfo" or "primary_slot_name")
             .ToDictionary();
+
+    private bool HasCrashedInEarlierTerm(VoterState state) =>
+        state.IsEnrolled
+        && state.Promised > state.Acted
+        && state.RecordOf(state.Promised) is not null
+        && ControlFile.Read(Database.DataFolder) is { IsInProduction: true };
 }

@@ -29,7 +29,7 @@ public sealed class RewindTests
         await lab.Writer.StopAsync();
 
         Assert.True(await server.QueryAsync<bool>("SELECT to_regclass('unacknowledged') IS NULL", Token));
-        Assert.Equal(written, File.GetLastWriteTimeUtc(file));
+        Assert.True(written == File.GetLastWriteTimeUtc(file), $"It was copied: {await lab.GetAsync("rebuilds")}");
         Assert.Empty(await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token));
     }
 }

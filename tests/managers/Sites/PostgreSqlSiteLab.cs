@@ -104,6 +104,13 @@ internal sealed class PostgreSqlSiteLab : SiteLab
         _agents[server] = await AgentExecutable.StartWithUsAsync(file, log, node.NetworkHost);
     }
 
+    protected override Task PrepareStartAsync(int server)
+    {
+        var file = Path.Combine(_topology!.Nodes[server].Folder, "agent.json");
+        var command = AgentExecutable.Command;
+        return Shell.RunAsync(command[0], [.. command[1..], "--before-start", "--config", file], Token);
+    }
+
     protected override void KillAgent(int server)
     {
         using var agent = _agents[server];

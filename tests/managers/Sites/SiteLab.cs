@@ -124,6 +124,7 @@ internal abstract class SiteLab : IAsyncDisposable
         await Network.HealAsync(Token);
         foreach (var server in servers)
         {
+            await PrepareStartAsync(server);
             await Servers[server].StartAgainAsync(Token);
             await StartAgentAsync(server);
         }
@@ -144,6 +145,9 @@ internal abstract class SiteLab : IAsyncDisposable
     );
 
     protected abstract Task StartAgentAsync(int server);
+
+    /// <summary>Does what the server's unit would do before a start.</summary>
+    protected virtual Task PrepareStartAsync(int server) => Task.CompletedTask;
 
     protected abstract void KillAgent(int server);
 
