@@ -81,6 +81,9 @@ public sealed record Report
     /// <summary>The ticket for a promise or a pause.</summary>
     public Ticket Ticket { get; init; }
 
+    /// <summary>Whether its server runs, but has written outside any term, so that its log counts for nothing.</summary>
+    public bool IsForked { get; init; }
+
     /// <summary>Whether its server is a primary that can still commit.</summary>
     public bool IsLive() => Activity is Activity.Leading or Activity.Open or Activity.Paused;
 }

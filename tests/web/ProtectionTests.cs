@@ -59,11 +59,16 @@ public sealed class ProtectionTests(Chromium chromium)
 
         await StoreAsync(fleet, setups);
         var primary = members.Single(member => !member.Snapshot.IsReplica).Key;
-        await fleet.DecideAsync("shop", state => state with { Term = new(primary, DateTimeOffset.UtcNow)
+        await fleet.DecideAsync("shop", state =>
+            state with
+            {
+                Term = new(primary, DateTimeOffset.UtcNow) { IsProtected = true, Election = Begun },
+                Desired = state.Desired with
                 {
-                    IsProtected = true,
-                    Election = Begun,
-                } });
+                    Durability = new() { Acknowledgers = 1, WhenTooFew = ShortfallPolicy.Block },
+                },
+            }
+        );
         await visit.OpenAsync("clusters/shop");
         await Assertions.Expect(visit.Text("Protected", exact: true)).ToBeVisibleAsync();
         await visit.PictureAsync("protection-protected");

@@ -95,6 +95,11 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
             $"[bold green]{SafeText.Markup(DemoFleet.Name(successor))} is the primary, and took a write after {Milliseconds.Text(first.AcknowledgedAt - timeline.FaultAt)}[/]"
         );
 
+        if (!recovery.Steps.Any(step => step.Step == "repoint"))
+        {
+            await AwaitReplicasAsync(timeline, DemoFleet.Name(successor), cancellationToken);
+        }
+
         await screen.BusyAsync("Waiting for the old primary to rejoin", _ => ReturnAsync(timeline, cancellationToken));
         // Read again: the rejoin is a step of it too.
         timeline.Recovery = await _watch.ReadRecoveryAsync(recovery.Recovery.Uid, cancellationToken);
@@ -202,6 +207,16 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
         }
         timeline.Add(timeline.FaultAt, "fault", DemoFleet.Name(_old), what);
         return timeline;
+    }
+
+    // In an election, the agents repoint their own servers, and the recovery records no step for that.
+    private async Task AwaitReplicasAsync(DemoTimeline timeline, string successor, CancellationToken cancellationToken)
+    {
+        await _watch.UntilAsync($"the replicas follow {successor}", RejoinLimit, HaveLeftOld, cancellationToken);
+        timeline.Add(RunClock.Now, "all re-pointed", successor, "the other replicas follow it");
+
+        bool HaveLeftOld(ClusterDetailModel detail) =>
+            !detail.Members.Any(member => member.Source is { } source && DemoFleet.Matches(_old, source));
     }
 
     private async Task ReturnAsync(DemoTimeline timeline, CancellationToken cancellationToken)

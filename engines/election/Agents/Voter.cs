@@ -202,6 +202,7 @@ public sealed partial class Voter(
             Log = look.Log,
             HasBacklog = look.Backlog is not null,
             NeedsRebuild = NeedsRebuild(look),
+            IsForked = look.Role == ServerRole.Forked,
             Activity = ActivityOf(look),
             NeedsRenewal = look.NeedsRenewal,
             Problem = look.Problem,

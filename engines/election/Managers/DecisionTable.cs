@@ -143,7 +143,7 @@ public static class DecisionTable
 
     // A primary that is down may be restarting in an orderly way, which is only a pause.
     private static bool MayReturn(Report primary, TermRecord record) =>
-        primary.Log is null
+        primary is { Log: null, IsForked: false }
         && primary.Acted == record.Term
         && primary.Promised == record.Term
         && record.Names(primary.Name, primary.Id);

@@ -115,7 +115,7 @@ public sealed class OutsiderTests
         );
 
         await Task.Delay(TimeSpan.FromSeconds(1), Token);
-        await cluster.AssertWholeAsync();
+        await cluster.AssertWholeAsync(openedByHand: stray as MySqlHost);
         Assert.Equal(primary, cluster.Primary);
         Assert.False(await stray.TryInsertAsync());
     }

@@ -122,7 +122,8 @@ internal sealed class RealCluster : IAsyncDisposable
     }
 
     /// <summary>Waits until every member is in one term, and asserts that each has every commit that a client has seen.</summary>
-    public async Task AssertWholeAsync()
+    /// <param name="openedByHand">A MySQL replica whose own commits waited for nobody, because an operator made it writable.</param>
+    public async Task AssertWholeAsync(MySqlHost? openedByHand = null)
     {
         await UntilAsync(async () =>
         {
@@ -133,7 +134,7 @@ internal sealed class RealCluster : IAsyncDisposable
                 ) == Members.Count;
         });
         await UntilWrittenAsync();
-        var ids = _writers!.Ids;
+        var ids = _writers!.Ids.Except(_writers.IdsOn(openedByHand?.Name ?? "")).ToList();
         Assert.Empty(ids.Except(await Primary.ReadIdsAsync()));
         foreach (var replica in Replicas)
         {

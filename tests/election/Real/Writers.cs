@@ -14,6 +14,9 @@ internal sealed class Writers
 
     public IReadOnlyList<long> Ids => [.. _confirmed.Select(commit => commit.Id)];
 
+    public IEnumerable<long> IdsOn(string host) =>
+        _confirmed.Where(commit => commit.Host == host).Select(commit => commit.Id);
+
     public int CountOn(string host) => _confirmed.Count(commit => commit.Host == host);
 
     /// <summary>Returns a task that ends with the last client. A waiting one ends only with its server.</summary>
