@@ -578,9 +578,9 @@ end:
 init {
     atomic {
 #include "switches.pml"
-        policy_require = policy_require || strict;
-        synchronous = synchronous || strict;
-        leased = leased || strict;
+        policy_require = policy_require || safest;
+        synchronous = synchronous || safest;
+        leased = leased || safest;
         faultsLeft = faults;
         recoveriesLeft = recoveries;
         if

@@ -51,7 +51,7 @@ SETTING(replica_restarts, 0)         /* After the promotion, a replica restarts 
 SETTING(reach_resume, 0)             /* Goal: a suspended primary resumes. */
 
 /* The cluster */
-SETTING(strict, 0)                   /* Turns the next three on. */
+SETTING(safest, 0)                   /* Turns the next three on. */
 SETTING(leased, 0)                   /* The primary's agent holds a write lease. */
 SETTING(policy_require, 0)           /* The data loss policy is `require`. */
 SETTING(synchronous, 0)              /* A commit waits for one replica, without a timeout. */

@@ -352,7 +352,7 @@ public sealed class SetupTests(Supplies supplies)
 
         await shop.SurviveAsync("upgrade steps", async () =>
         {
-            foreach (var host in Servers)
+            foreach (var host in shop.Servers)
             {
                 await shop.RunAsync(host, "ham4db-agent refresh");
             }

@@ -183,7 +183,7 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
         return replicas.Count() + (oldFollows ? 1 : 0);
     }
 
-    // A replica that is repointed gets the setting that the placement requires.
+    // A replica that is repointed gets the setting that the placement requires. An election repoints every member.
     private static bool WouldAcknowledge(ClusterMember replica, CandidateAssessment candidate) =>
         replica.MayAcknowledge(candidate.Member)
         && (
@@ -191,7 +191,7 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
             || (
                 replica.HasAcknowledgerRules()
                 && replica.Snapshot.SemiSync.IsAvailable
-                && candidate.Followers.Contains(replica)
+                && (replica.IsUnderElections || candidate.Followers.Contains(replica))
             )
         );
 

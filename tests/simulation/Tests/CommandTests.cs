@@ -19,7 +19,7 @@ public sealed class CommandTests : IDisposable
         var (exitCode, output) = await RunAsync("replay", _file, "--keep", _file);
 
         Assert.Equal(0, exitCode);
-        Assert.Matches("(?s)FAULT kill -9 db1.*promote.*db[23] ACCEPTS WRITES.*db1 replicates from db[23]", output);
+        Assert.Matches("(?s)FAULT kill -9 db1.*leads term.*db[23] ACCEPTS WRITES.*db1 replicates from db[23]", output);
         Assert.Equal(written, await File.ReadAllTextAsync(_file, TestContext.Current.CancellationToken));
     }
 

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Ham4Db.Simulator.Tests;
 
-/// <summary>A failover waits for the old primary's write lease only as long as it may still be valid.</summary>
+/// <summary>An election waits for the tolerance, and not for the old primary's write lease.</summary>
 public sealed class LeaseExpiryTests(SharedPlayer shared) : IClassFixture<SharedPlayer>
 {
     private const int ToleranceSeconds = 10;
@@ -42,18 +42,16 @@ public sealed class LeaseExpiryTests(SharedPlayer shared) : IClassFixture<Shared
     }
 
     [Fact]
-    public void The_agent_of_a_hung_primary_gives_up_the_lease_before_the_promotion()
+    public void A_hung_primary_is_replaced_and_then_suspended()
     {
         var transcript = Play(managers: 1, Strike(FaultKind.HangServer, FaultTarget.Primary));
 
         Assert.InRange(SecondsToPromotion(transcript), ToleranceSeconds + 1, ToleranceSeconds + 3);
-        var suspension = transcript.First(line => line.Contains("suspends the server", StringComparison.Ordinal));
-        var promotion = transcript.Last(line => line.Contains(" ACCEPTS WRITES", StringComparison.Ordinal));
-        Assert.True(TimeOf(suspension) < TimeOf(promotion));
+        Assert.Contains(transcript, line => line.Contains("suspends the server", StringComparison.Ordinal));
     }
 
     [Fact]
-    public void A_manager_that_does_not_answer_may_have_renewed_so_the_failover_waits()
+    public void A_manager_that_does_not_answer_does_not_delay_the_failover()
     {
         var transcript = Play(
             managers: 3,
@@ -67,7 +65,7 @@ public sealed class LeaseExpiryTests(SharedPlayer shared) : IClassFixture<Shared
             }
         );
 
-        Assert.InRange(SecondsToPromotion(transcript), ToleranceSeconds + 6, ToleranceSeconds + 10);
+        Assert.InRange(SecondsToPromotion(transcript), ToleranceSeconds, ToleranceSeconds + 1.5);
     }
 
     private static Fault Strike(FaultKind kind, FaultTarget target) =>

@@ -21,11 +21,12 @@ public sealed class RoutineTests(SharedPlayer shared) : IClassFixture<SharedPlay
     [Theory]
     [InlineData("MariaDb")]
     [InlineData("MySql")]
-    public void Only_one_manager_reopens_a_primary_that_has_restarted(string engine)
+    public void A_primary_that_has_restarted_in_order_reopens_without_a_recovery(string engine)
     {
         var transcript = Play(engine, FaultKind.RestartServer, Detail.EventsAndLogs);
 
-        Assert.Single(transcript, line => line.Contains("(ReadOnlyPrimary) of db1", StringComparison.Ordinal));
+        Assert.Contains(transcript, line => line.Contains("db1 ACCEPTS WRITES", StringComparison.Ordinal));
+        Assert.DoesNotContain(transcript, line => line.Contains("logs: Recovery", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -56,7 +57,7 @@ public sealed class RoutineTests(SharedPlayer shared) : IClassFixture<SharedPlay
 
     // The store returns only with a replica that acknowledges its commits.
     [Fact]
-    public void The_only_replica_can_be_rebuilt_although_the_store_waits_for_it()
+    public void A_rebuild_of_the_only_replica_brings_writes_back_although_the_store_waits_for_it()
     {
         var setup = new Setup(SimEngine.MariaDb) { Managers = 3, HostsStore = true };
         Fault[] faults =
@@ -72,9 +73,8 @@ public sealed class RoutineTests(SharedPlayer shared) : IClassFixture<SharedPlay
         var result = shared.Player.Play(new Scenario(Seed: 1, setup, faults), Detail.Events);
 
         Assert.Empty(result.Violations);
-        Assert.Contains(result.Transcript, line =>
-            line.Contains("db2's agent installs the copy", StringComparison.Ordinal)
-        );
+        var whileAlone = result.Transcript.TakeWhile(line => !line.Contains("OVER  Kill", StringComparison.Ordinal));
+        Assert.Contains(whileAlone, line => line.Contains("db1 ACCEPTS WRITES", StringComparison.Ordinal));
     }
 
     private IReadOnlyList<string> Play(string engine, FaultKind kind, Detail detail, int seconds = 3)

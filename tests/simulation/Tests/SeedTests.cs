@@ -47,8 +47,10 @@ public sealed class SeedTests(FixedSeeds seeds) : IClassFixture<FixedSeeds>
             Enum.GetValues<FaultKind>()
                 .Except(scenarios.SelectMany(scenario => scenario.Faults).Select(fault => fault.Kind))
         );
+
+        // openGauss is never protected.
         Assert.Equal(
-            2 * Enum.GetValues<SimEngine>().Length,
+            (2 * Enum.GetValues<SimEngine>().Length) - 1,
             seeds.Results.DistinctBy(result => (result.Engine, result.IsProtected)).Count()
         );
     }

@@ -11,7 +11,7 @@ public sealed class SiteSwitchTests(SharedPlayer shared) : IClassFixture<SharedP
     [InlineData("MySql")]
     [InlineData("MariaDb")]
     [InlineData("PostgreSql")]
-    public void A_leader_that_is_cut_off_from_its_followers_is_not_promoted(string engine)
+    public void A_leader_that_is_cut_off_from_its_followers_does_not_become_the_primary(string engine)
     {
         var kept = Scenario.Read(Sources.PathOf("kept/site-leader-has-lost-its-followers.json"));
         var cutOff = kept with { Setup = kept.Setup with { Engine = Enum.Parse<SimEngine>(engine) } };
@@ -20,8 +20,10 @@ public sealed class SiteSwitchTests(SharedPlayer shared) : IClassFixture<SharedP
         Assert.True(IsSwitched(cutOff with { Faults = [kept.Faults[1]] }));
     }
 
+    // The agents elect the old primary again if no replica joins the candidate.
     private bool IsSwitched(Scenario scenario) =>
         shared
             .Player.Play(scenario, Detail.Events)
-            .Transcript.Any(line => line.Contains("db4 ACCEPTS WRITES", StringComparison.Ordinal));
+            .Transcript.LastOrDefault(line => line.Contains(" ACCEPTS WRITES", StringComparison.Ordinal))
+            ?.Contains("db4", StringComparison.Ordinal) == true;
 }
