@@ -59,16 +59,10 @@ public sealed class ProtectionTests(Chromium chromium)
 
         await StoreAsync(fleet, setups);
         var primary = members.Single(member => !member.Snapshot.IsReplica).Key;
-        await fleet.DecideAsync("shop", state =>
-            state with
-            {
-                Term = new(primary, DateTimeOffset.UtcNow) { IsProtected = true, Election = Begun },
-                Desired = state.Desired with
-                {
-                    Durability = new() { Acknowledgers = 1, WhenTooFew = ShortfallPolicy.Block },
-                },
-            }
-        );
+        var term = new Term(primary, DateTimeOffset.UtcNow) { IsProtected = true, Election = Begun };
+        var durability = new DesiredDurability { Acknowledgers = 1, WhenTooFew = ShortfallPolicy.Block };
+        var desired = new DesiredState { Durability = durability };
+        await fleet.DecideAsync("shop", state => state with { Term = term, Desired = desired });
         await visit.OpenAsync("clusters/shop");
         await Assertions.Expect(visit.Text("Protected", exact: true)).ToBeVisibleAsync();
         await visit.PictureAsync("protection-protected");
