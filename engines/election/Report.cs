@@ -66,7 +66,7 @@ public sealed record Report
     /// <summary>What it does in <see cref="Acted"/>.</summary>
     public Activity Activity { get; init; }
 
-    /// <summary>Whether its log has nearly used up the offsets of its term.</summary>
+    /// <summary>Whether it needs a new term, because its offsets are nearly used up or its followers need new links.</summary>
     public bool NeedsRenewal { get; init; }
 
     /// <summary>The time since <see cref="Promised"/> last rose.</summary>
@@ -83,6 +83,9 @@ public sealed record Report
 
     /// <summary>Whether its server runs, but has written outside any term, so that its log counts for nothing.</summary>
     public bool IsForked { get; init; }
+
+    /// <summary>Whether its engine cannot stream from a sealed member, so that it can lead only with the best log.</summary>
+    public bool CannotFetch { get; init; }
 
     /// <summary>Whether its server is a primary that can still commit.</summary>
     public bool IsLive() => Activity is Activity.Leading or Activity.Open or Activity.Paused;

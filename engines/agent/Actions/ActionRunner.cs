@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Instances;
@@ -11,6 +12,7 @@ namespace Ham4Db.Agent.Actions;
 
 /// <summary>Does what is asked, one action at a time, and goes on when the caller does not wait.</summary>
 internal sealed class ActionRunner(
+    AgentOptions options,
     OperationDesk desk,
     LeaseTable leases,
     IDatabase database,
@@ -124,7 +126,9 @@ internal sealed class ActionRunner(
             return new(StatusCode.FailedPrecondition, PauseFile.Reason);
         }
 
-        if (voter.IsEnrolled && ChangesRole(request.Action))
+        // A manager restarts openGauss with a role, which the agent then replaces by that of the elections.
+        var isRestart = request.Action == Action.SetRole && options.Database.Engine == Engine.Opengauss;
+        if (voter.IsEnrolled && ChangesRole(request.Action) && !isRestart)
         {
             return new(
                 StatusCode.FailedPrecondition,
@@ -182,15 +186,7 @@ internal sealed class ActionRunner(
         try
         {
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping);
-            var work = Task.Run(
-                () =>
-                    request.Action is Action.Install or Action.Build
-                        ? votes.ReplaceDataAsync(mayRewind =>
-                            DoAsync(mayRewind ? request : WithoutRewind(request), stop.Token)
-                        )
-                        : DoAsync(request, stop.Token),
-                stop.Token
-            );
+            var work = Task.Run(() => AdmitAndDoAsync(request, stop.Token), stop.Token);
             await Task.WhenAny(work, canceled);
             if (canceled.IsCompleted)
             {
@@ -237,7 +233,8 @@ internal sealed class ActionRunner(
     private bool IsResuming(ActRequest request) =>
         desk.State.HalfBuiltBy == request.OperationId || rebuild.HasBegunInstalling(request);
 
-    private async Task DoAsync(ActRequest request, CancellationToken stopping)
+    // The identity is checked first, because the seal before a replacement may restart the server.
+    private async Task AdmitAndDoAsync(ActRequest request, CancellationToken stopping)
     {
         await restarts.AdmitAsync(request, stopping);
 
@@ -247,6 +244,15 @@ internal sealed class ActionRunner(
             await identity.EnsureAsync(request.Rebuild?.Member, stopping);
         }
 
+        await (
+            request.Action is Action.Install or Action.Build
+                ? votes.ReplaceDataAsync(mayRewind => DoAsync(mayRewind ? request : WithoutRewind(request), stopping))
+                : DoAsync(request, stopping)
+        );
+    }
+
+    private async Task DoAsync(ActRequest request, CancellationToken stopping)
+    {
         var progress = new OperationProgress(desk, request.OperationId, logger);
         switch (request.Action)
         {

@@ -37,6 +37,8 @@ internal abstract class ElectedServer(
     /// <inheritdoc/>
     public int? ProcessId => process.Read().Process is { Alive: true } running ? running.Pid : null;
 
+    protected bool IsStarting => !_starting.IsCompleted;
+
     protected IMemberServer Adapter => _current?.Adapter ?? throw new IOException("The server has not been looked at.");
 
     private bool IsSuspended => process.Read().Process is { Alive: true, State: "T" };
@@ -142,6 +144,9 @@ internal abstract class ElectedServer(
 
         return Task.CompletedTask;
     }
+
+    // A start that has failed must not prevent the rebuild that repairs the server.
+    public Task AwaitStartAsync() => Task.WhenAny(_starting);
 
     public async ValueTask DisposeAsync()
     {

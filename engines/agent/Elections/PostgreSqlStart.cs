@@ -56,6 +56,8 @@ internal static class PostgreSqlStart
             settings.Set(TermSettings.Owned.ToDictionary(name => name, _ => (string?)null));
         }
 
+        // A restored server would promote itself at its target, and archive a timeline that misleads every other standby.
+        settings.ClearRecoveryTarget();
         new StartNotes(folder, data).PrepareStart(
             control.IsShutDown ? new(control.Timeline, (long)control.Checkpoint) : null
         );

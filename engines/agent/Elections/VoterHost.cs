@@ -97,8 +97,9 @@ internal sealed class VoterHost(
 
         async Task ReplaceAsync(bool mayRewind)
         {
+            await server!.AwaitStartAsync();
             await replace(mayRewind);
-            server!.ForgetData();
+            server.ForgetData();
         }
     }
 

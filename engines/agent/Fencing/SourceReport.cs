@@ -1,8 +1,10 @@
 using System.Text.Json;
 using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Registration;
+using Ham4Db.Election.Agents;
 
 namespace Ham4Db.Agent.Fencing;
 
@@ -11,6 +13,7 @@ internal sealed class SourceReport(
     IDatabase database,
     OperationDesk desk,
     ServerProcess process,
+    VoterFile voter,
     TimeProvider time,
     ILogger logger
 )
@@ -24,10 +27,13 @@ internal sealed class SourceReport(
     private long _queriedAt;
     private long _askedAt = time.GetTimestamp();
     private string _problem = "";
-    private (FollowedSource Source, int Redirections)? _connected;
+    private (FollowedSource Source, int Redirections, long? Term)? _connected;
 
     /// <summary>The time since the last question, or since this agent started, because its predecessor may have answered.</summary>
     public TimeSpan Silence => time.GetElapsedTime(Interlocked.Read(ref _askedAt));
+
+    private long? FollowedTerm =>
+        voter.Stored?.State is { IsEnrolled: true, Duty: Duty.Follow } state ? state.Acted : null;
 
     public async Task<string> ReadAsync(CancellationToken cancellationToken)
     {
@@ -55,9 +61,9 @@ internal sealed class SourceReport(
         }
     }
 
-    // A standby cannot connect to a suspended primary. It still follows it, unless a manager has redirected it since.
+    // A standby cannot connect to a suspended primary. It still follows it, unless it was redirected since.
     private FollowedSource Presume() =>
-        _connected is var (source, redirections) && redirections == desk.Redirections
+        _connected is var (source, redirections, term) && redirections == desk.Redirections && term == FollowedTerm
             ? source with
             {
                 IsConnected = false,
@@ -69,14 +75,21 @@ internal sealed class SourceReport(
         try
         {
             var redirections = desk.Redirections;
+            var term = FollowedTerm;
             var isIdle = desk.RunningId.Length == 0;
             var source = await database.ReadSourceAsync(CancellationToken.None);
             if (source.IsConnected)
             {
-                _connected = isIdle ? (source, redirections) : null;
+                _connected = isIdle ? (source, redirections, term) : null;
             }
 
-            var followed = source == FollowedSource.Searching ? Presume() : source;
+            // Under elections a follower is always pinned. Otherwise a failover has pinned it to the successor.
+            var followed = source switch
+            {
+                _ when source == FollowedSource.Pinned => term is null ? FollowedSource.None : Presume(),
+                _ when source == FollowedSource.Searching => Presume(),
+                _ => source,
+            };
             return followed with { Process = process.Identify() };
         }
         catch (ActionFailedException e)

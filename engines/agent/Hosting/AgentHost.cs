@@ -151,6 +151,9 @@ internal static class AgentHost
                 break;
             default:
                 services
+                    .AddSingleton<OpenGaussStart>()
+                    .AddSingleton<ElectedOpenGauss>()
+                    .AddSingleton<IElectedServer>(provider => provider.GetRequiredService<ElectedOpenGauss>())
                     .AddSingleton<IDatabase, OpenGaussDatabase>()
                     .AddSingleton<IDataReplacement, OpenGaussReplacement>();
                 return;
@@ -194,6 +197,10 @@ internal static class AgentHost
         else if (engine == Engine.Postgresql)
         {
             services.AddSingleton<IServerSetup, PostgreSqlSetup>().AddHostedService<PromotionCheckpoint>();
+        }
+        else
+        {
+            services.AddSingleton<IServerSetup, OpenGaussProtection>();
         }
     }
 

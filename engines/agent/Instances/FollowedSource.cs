@@ -17,6 +17,9 @@ internal sealed record FollowedSource(string Digest, bool IsConnected)
     /// <summary>A standby that chooses its own source, has none, and is not locked out of any.</summary>
     public static FollowedSource Searching { get; } = new("searching", false);
 
+    /// <summary>A standby that may connect to only one source, and has not reached it.</summary>
+    public static FollowedSource Pinned { get; } = new("pinned", false);
+
     /// <summary>The source of an openGauss standby.</summary>
     public static FollowedSource Of(Instance standby) =>
         standby switch
@@ -31,6 +34,7 @@ internal sealed record FollowedSource(string Digest, bool IsConnected)
                 State: not State.Promoting,
                 ConnectionMode: ConnectionMode.ConnectionPolling
             } => Searching,
+            { Answers: true, Role: Role.Standby, ConnectionMode: ConnectionMode.ConnectionSpecify } => Pinned,
             _ => None,
         };
 

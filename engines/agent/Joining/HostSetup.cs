@@ -14,7 +14,7 @@ internal sealed class HostSetup(
     PortTest ports,
     PauseFile pause,
     OperationDesk desk,
-    IServerSetup? server = null
+    IServerSetup server
 ) : IDisposable
 {
     private const uint Revision = 4;
@@ -69,17 +69,6 @@ internal sealed class HostSetup(
 
     public async Task<SetupAnswer> RunOnServerAsync(SetupRequest request, CancellationToken cancellationToken)
     {
-        if (server is null)
-        {
-            return new()
-            {
-                Problems =
-                {
-                    request.Step == SetupStep.SetupReloadCertificate ? [] : ["openGauss cannot be set up by command."],
-                },
-            };
-        }
-
         await _turn.WaitAsync(cancellationToken);
         try
         {

@@ -115,7 +115,25 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
     {
         // After failed starts, systemd refuses the next one for a while.
         await SystemSetup.TryAsync(new("systemctl", ["reset-failed", host.Unit]));
-        await SystemSetup.RunAsync("systemctl", verb, host.Unit);
+        try
+        {
+            await SystemSetup.RunAsync("systemctl", verb, host.Unit);
+        }
+        catch (JoinException exception)
+        {
+            throw new JoinException(await ReadLastErrorAsync() ?? exception.Message);
+        }
+    }
+
+    // systemctl says only that the server has failed. The first error of its last start says why.
+    private async Task<string?> ReadLastErrorAsync()
+    {
+        var run = await SystemSetup.RunAsync("systemctl", "show", "-P", "InvocationID", host.Unit);
+        var log = await SystemSetup.RunAsync("journalctl", "-q", "-o", "cat", $"_SYSTEMD_INVOCATION_ID={run.Trim()}");
+        var error = log.Split('\n').FirstOrDefault(line => line.Contains("[ERROR]", StringComparison.Ordinal));
+        return error is null
+            ? null
+            : $"{host.Unit} did not start: {error[error.IndexOf('[', StringComparison.Ordinal)..]}";
     }
 
     private async Task TakeOverAsync(SetupRequest request, Dictionary<string, string> running, MySqlAccounts accounts)

@@ -3,6 +3,7 @@ using System.Globalization;
 using Grpc.Core;
 using Ham4Db.Agent.Commands;
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Parsing;
 using Ham4Db.Agent.Protocol;
@@ -15,6 +16,7 @@ internal sealed class OpenGaussDatabase(
     AgentOptions options,
     DatabasePrograms programs,
     LocalSession session,
+    OpenGaussStart start,
     TimeProvider time
 ) : IDatabase
 {
@@ -159,18 +161,14 @@ internal sealed class OpenGaussDatabase(
         switch (request.Action)
         {
             case Action.Start:
-                if (!Postmaster.Read(folder).Process.Alive)
-                {
-                    await programs.DoAsync(
-                        "gs_ctl",
-                        ["start", "-D", folder, .. ModeOf(request.Role)],
-                        progress,
-                        cancellationToken
-                    );
-                }
+                await StartAsync(request.Role, progress, cancellationToken);
                 break;
             case Action.Stop:
                 await StopAsync(request.StopMode, progress, cancellationToken);
+                break;
+            case Action.Restart when start.Record is not null:
+                await StopAsync(StopMode.StopFast, progress, cancellationToken);
+                await StartAsync(Role.Standby, progress, cancellationToken);
                 break;
             case Action.Restart:
                 // Without a role it takes that of postmaster.opts, which a switchover may have left behind.
@@ -183,12 +181,7 @@ internal sealed class OpenGaussDatabase(
                 break;
             case Action.SetRole:
                 await StopAsync(StopMode.StopFast, progress, cancellationToken);
-                await programs.DoAsync(
-                    "gs_ctl",
-                    ["start", "-D", folder, .. ModeOf(request.Role)],
-                    progress,
-                    cancellationToken
-                );
+                await StartAsync(request.Role, progress, cancellationToken);
                 break;
             case Action.Failover or Action.Switchover:
                 await SwitchOverAsync(
@@ -253,6 +246,21 @@ internal sealed class OpenGaussDatabase(
 
     public Task RetireAsync(IActionProgress progress, CancellationToken cancellationToken) =>
         StopHardAsync(cancellationToken);
+
+    // Under elections, the agent alone decides the role.
+    private async Task StartAsync(Role role, IActionProgress progress, CancellationToken cancellationToken)
+    {
+        if (!Postmaster.Read(programs.DataFolder).Process.Alive)
+        {
+            var mode = ModeOf(await start.PrepareAsync() ?? role);
+            await programs.DoAsync(
+                "gs_ctl",
+                ["start", "-D", programs.DataFolder, .. mode],
+                progress,
+                cancellationToken
+            );
+        }
+    }
 
     private async Task StopAsync(StopMode mode, IActionProgress? progress, CancellationToken cancellationToken)
     {
@@ -387,18 +395,26 @@ internal sealed class OpenGaussDatabase(
             BuildMode.BuildIncremental => "incremental",
             _ => "auto",
         };
+        string[] arguments = ["build", "-D", programs.DataFolder, "-b", mode, .. ModeOf(request.Role)];
+        var record = start.Record;
         progress.FolderIsHalfBuilt();
         Connections.Remove();
-        var result = await programs.BuildAsync(
-            "gs_ctl",
-            ["build", "-D", programs.DataFolder, "-b", mode, .. ModeOf(request.Role)],
-            progress,
-            cancellationToken
-        );
+        if (record is not null)
+        {
+            // The server must not run while its main file has the term's key.
+            await StopHardAsync(cancellationToken);
+            start.Files.BeginBuild(record);
+            arguments = [.. arguments, "-q"];
+        }
+
+        var result = await programs.BuildAsync("gs_ctl", arguments, progress, cancellationToken);
         if (!result.Succeeded)
         {
             throw new ActionFailedException("gs_ctl build", result);
         }
+
+        start.Files.EndBuild();
+        await (record is null ? Task.CompletedTask : StartAsync(Role.Standby, progress, cancellationToken));
         progress.FolderIsWhole();
     }
 

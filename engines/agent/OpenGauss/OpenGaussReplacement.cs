@@ -1,4 +1,5 @@
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Elections;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Agent.Rebuilding;
@@ -6,7 +7,8 @@ using Ham4Db.Agent.Rebuilding;
 namespace Ham4Db.Agent.OpenGauss;
 
 /// <summary>A rebuild with gs_ctl build, which chooses its own source and works in place.</summary>
-internal sealed class OpenGaussReplacement(DatabaseOptions options, IDatabase database) : IDataReplacement
+internal sealed class OpenGaussReplacement(DatabaseOptions options, IDatabase database, VoterFile voter)
+    : IDataReplacement
 {
     public DataFacts Inspect() => new() { HoldsData = Directory.Exists(Path.Combine(options.DataFolder, "base")) };
 
@@ -15,8 +17,19 @@ internal sealed class OpenGaussReplacement(DatabaseOptions options, IDatabase da
     public Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
         Task.CompletedTask;
 
-    public ExportResult Export(RebuildTerms terms, string folder, CancellationToken cancellationToken) =>
-        WalExport.Write(Path.Combine(options.DataFolder, "pg_xlog"), fork: 0, folder, cancellationToken);
+    public ExportResult Export(RebuildTerms terms, string folder, CancellationToken cancellationToken)
+    {
+        var fork = voter.Stored?.State.FindSharedEnd()?.Offset;
+        var wal = Path.Combine(options.DataFolder, "pg_xlog");
+        if (fork != long.MaxValue)
+        {
+            return WalExport.Write(wal, (ulong)(fork ?? 0), folder, cancellationToken);
+        }
+
+        // The primary has that whole term. The server may still have written on its own, where no commit could succeed.
+        WalExport.Write(wal, fork: 0, folder, cancellationToken);
+        return new() { Complete = true };
+    }
 
     public Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {

@@ -8,9 +8,13 @@ namespace Ham4Db.Agent.Parsing;
 /// <param name="State">"in production", "shut down", "in archive recovery", ...</param>
 internal sealed record ControlData(string SystemIdentifier, uint Timeline, string State)
 {
+    /// <summary>The position of the last checkpoint; null when it does not say.</summary>
+    public ulong? Checkpoint { get; init; }
+
     public static ControlData Parse(string text)
     {
         var (identifier, timeline, state) = ("", 0u, "");
+        ulong? checkpoint = null;
         foreach (var line in text.AsSpan().EnumerateLines())
         {
             if (line.IndexOf(':') is not (> 0 and var colon))
@@ -27,12 +31,15 @@ internal sealed record ControlData(string SystemIdentifier, uint Timeline, strin
                 case "Latest checkpoint's TimeLineID":
                     _ = uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out timeline);
                     break;
+                case "Latest checkpoint location":
+                    checkpoint = WalPosition.Parse(value.ToString());
+                    break;
                 case "Database cluster state":
                     state = value.ToString();
                     break;
             }
         }
 
-        return new(identifier, timeline, state);
+        return new(identifier, timeline, state) { Checkpoint = checkpoint };
     }
 }

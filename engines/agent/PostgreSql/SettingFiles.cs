@@ -56,7 +56,7 @@ internal sealed partial class SettingFiles(string dataFolder, string? mainFile)
     /// A primary ignores the target of a past point-in-time recovery, but a standby stops or promotes itself there.
     /// Only targets that are set are overridden, because an override also hides a later line in postgresql.conf.
     /// </summary>
-    private void ClearRecoveryTarget()
+    public void ClearRecoveryTarget()
     {
         var settings = Read();
         Dictionary<string, string?> changes = [];

@@ -7,10 +7,15 @@ namespace Ham4Db.Core.Health;
 public static class CommitCheck
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan RelinkTime = TimeSpan.FromSeconds(2);
 
     /// <summary>Whether a commit has been waiting for seconds, whatever the settings and counts suggest.</summary>
     internal static bool IsStuck(ClusterMember primary) =>
         primary.Snapshot.SemiSync.SourceActive && primary.CommitWait >= LongestWait;
+
+    /// <summary>Whether a shortfall may be only the moment in which the replicas change to the links of a new term.</summary>
+    public static bool MayBeRelinking(ClusterMember primary) =>
+        primary.LastChecked - primary.ShortfallSince < RelinkTime;
 
     /// <summary>Whether all commits succeed without a replica. On PostgreSQL that holds only for some roles.</summary>
     internal static bool NeverWaitsAlone(InstanceSnapshot server) =>
@@ -43,7 +48,9 @@ public static class CommitCheck
         var acknowledging = Math.Max(0, CountAcknowledging(primary.Snapshot) - stalled);
         if (settings.SourceActive && !NeverWaitsAlone(primary.Snapshot) && acknowledging < settings.CountRequired())
         {
-            return Shortfall(primary.Snapshot, acknowledging);
+            return primary.IsUnderElections && MayBeRelinking(primary)
+                ? null
+                : Shortfall(primary.Snapshot, acknowledging);
         }
 
         return IsStuck(primary)

@@ -402,7 +402,7 @@ public static class HealthVerdict
     private static string? ExplainWait(HealthFacts facts)
     {
         if (
-            facts is not { IsStale: false, Hold: null, Topology.Primary: { } primary }
+            facts is not { IsStale: false, Hold: null, ElectionWait: null, Topology.Primary: { } primary }
             || facts.Topology.RunsWithoutAgent(primary)
         )
         {

@@ -125,6 +125,9 @@ public sealed record ClusterMember : StoredRecord
     /// <summary>It was demoted, and has transactions that its successor lacks.</summary>
     public bool IsDiverged { get; init; }
 
+    /// <summary>Since when its probes have shown fewer acknowledgers than its commits need; null if that is unknown or over.</summary>
+    public DateTimeOffset? ShortfallSince { get; init; }
+
     /// <summary>A protected cluster replaced it and lost no commit and no replica, so what only it has is never acknowledged.</summary>
     [JsonIgnore]
     public bool WasReplacedWithoutLoss { get; init; }

@@ -7,20 +7,7 @@ namespace Ham4Db.Core.Protection;
 internal static class FailoverLacks
 {
     public static IEnumerable<ProtectionLack> Of(ProtectionFacts facts) =>
-        OfPolicy(facts).Concat(OfAgents(facts)).Concat(OfPrimary(facts)).Concat(OfEngine(facts));
-
-    private static IEnumerable<ProtectionLack> OfEngine(ProtectionFacts facts)
-    {
-        if (facts.Servers.Any(server => server.Key.Engine == DatabaseEngine.OpenGauss))
-        {
-            yield return new(
-                LackCode.NoElections,
-                "The agents of openGauss cannot elect the primary.",
-                "Nothing changes that in this release. The managers fail the cluster over under its DataLossPolicy.",
-                []
-            );
-        }
-    }
+        OfPolicy(facts).Concat(OfAgents(facts)).Concat(OfPrimary(facts));
 
     private static IEnumerable<ProtectionLack> OfPolicy(ProtectionFacts facts)
     {

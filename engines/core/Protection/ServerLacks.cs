@@ -68,7 +68,8 @@ internal static class ServerLacks
             );
         }
 
-        if (!HasPositions(server))
+        // An agent sets up the link of a server that has restarted, whatever that server has stored.
+        if (!HasPositions(server) && member is not { IsUnderElections: true, Snapshot.Replication.IsRunning: false })
         {
             yield return new(
                 LackCode.NoGtid,

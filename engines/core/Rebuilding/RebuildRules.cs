@@ -26,6 +26,17 @@ public static class RebuildRules
             is { RestartedReadOnly: true }
                 or { HoldsProtectedTerm: true, Snapshot: { IsReadOnly: true, SemiSync.ConnectedReplicas: 0 } };
 
+    /// <summary>Whether commits on a protected primary wait for a replica that only a rebuild can provide.</summary>
+    public static bool LacksAcknowledger(ClusterTopology topology) =>
+        topology.Primary is { HoldsProtectedTerm: true } primary
+        && (
+            primary.Snapshot.SemiSync.ConnectedReplicas == 0
+            // A replica that hangs keeps its connection.
+            || !topology
+                .ReplicasOf(primary.Key)
+                .Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true })
+        );
+
     /// <summary>Why the cluster cannot do without a server and its data now.</summary>
     public static IEnumerable<string> WhyNeeded(ClusterTopology topology, InstanceKey key)
     {

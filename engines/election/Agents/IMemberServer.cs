@@ -61,6 +61,9 @@ public sealed record ServerLook(ServerRole Role, Position? Log = null)
     /// <summary>Why a server that responds counts as down.</summary>
     public string? Problem { get; init; }
 
+    /// <inheritdoc cref="Report.CannotFetch"/>
+    public bool CannotFetch { get; init; }
+
     /// <inheritdoc cref="Report.NeedsRenewal"/>
     public bool NeedsRenewal { get; init; }
 }

@@ -6,6 +6,10 @@ public sealed partial class Voter
     // A backup that is younger than this can be restored without being noticed.
     private static readonly TimeSpan SeenInterval = TimeSpan.FromSeconds(1);
 
+    // PostgreSQL's standbys try again every 5 s.
+    private static readonly TimeSpan RelinkPatience = TimeSpan.FromSeconds(8);
+
+    private long _ledAt = time.GetTimestamp();
     private long _seenAt = time.GetTimestamp();
     private long? _startedTerm;
     private long? _fetchingTerm;
@@ -85,6 +89,13 @@ public sealed partial class Voter
         && _state.RecordOf(_state.Acted) is { } record
         && !record.IsFirst()
         && record.Rules.Members.All(member => member.Votes);
+
+    // The followers of a primary that has restarted may still hold links to its last process. A new term replaces those.
+    private bool IsDeserted(ServerLook look) =>
+        ActivityOf(look) == Activity.Leading
+        && _state.Settled >= _state.Acted
+        && !IsSameProcess(look)
+        && time.GetElapsedTime(_ledAt) > RelinkPatience;
 
     private bool IsSameProcess(ServerLook look) => look.Process is not null && look.Process == _state.Process;
 
@@ -179,6 +190,7 @@ public sealed partial class Voter
         _startedTerm = null;
         await server.LeadAsync(record);
         _startedTerm = record.Term;
+        _ledAt = time.GetTimestamp();
         _advancedAt = time.GetTimestamp();
     }
 
@@ -194,6 +206,7 @@ public sealed partial class Voter
         if (_pause is var (since, budget) && time.GetElapsedTime(since) >= budget)
         {
             _pause = null;
+            _ledAt = time.GetTimestamp();
         }
 
         // A process that has been open, and is closed without a pause, was made read-only by an operator.

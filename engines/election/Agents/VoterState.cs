@@ -64,6 +64,15 @@ public sealed record VoterState
     /// <summary>The record of a term, or null.</summary>
     public TermRecord? RecordOf(long term) => Records.FirstOrDefault(record => record.Term == term);
 
+    /// <summary>How far the promised term's primary has what this server may have acknowledged; null if that is unknown.</summary>
+    public Position? FindSharedEnd() =>
+        IsEnrolled && RecordOf(Promised) is { } record
+            ? record
+                .History.Append(Position.EndOf(record.Term))
+                .Cast<Position?>()
+                .LastOrDefault(end => end!.Value.Term <= Acted)
+            : null;
+
     /// <summary>The state in which the duty must end.</summary>
     public VoterState Stopping() => Duty == Duty.None ? this : this with { Duty = Duty.Stop };
 

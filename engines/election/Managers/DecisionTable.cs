@@ -25,7 +25,7 @@ public static class DecisionTable
         var isSwitching = IsSwitchoverReady(survey, primary, intent.SwitchTo);
         var blocksCopy =
             intent.CopiesPrimary
-            && primary?.Activity == Activity.Open
+            && (primary?.Activity == Activity.Open || (primary?.IsLive() == true && intent.HasWaitingCommit))
             && !newest.Rules.CanCommit(newest.Primary, name => survey.Of(name)?.Activity == Activity.Following);
         var staysPrimary = primary?.IsLive() == true && !hasFailed && !isSwitching && !blocksCopy;
         var isCurrent = survey.HighestTerm == newest.Term && survey.Reports.All(report => Knows(newest, report));
@@ -44,7 +44,8 @@ public static class DecisionTable
         }
 
         // 2. A promise has no record yet.
-        if (survey.Reports.Any(report => report.Promised > newest.Term && report.PromiseAge < PlanningTime))
+        var patience = PlanningTime + intent.Backoff;
+        if (survey.Reports.Any(report => report.Promised > newest.Term && report.PromiseAge < patience))
         {
             return new Wait(Obstacle.RecentPromise, []);
         }

@@ -10,6 +10,9 @@ public sealed record Intent(ClusterRules Rules)
     /// <summary>False if the pass must only name an election that is due, because no recovery has been opened for it.</summary>
     public bool MayElect { get; init; } = true;
 
+    /// <summary>A random wait after another manager's promise. Managers that retry together would split every vote.</summary>
+    public TimeSpan Backoff { get; init; }
+
     /// <summary>The members that may be promoted, most preferred first. Null allows every voter, latest log first.</summary>
     public IReadOnlyList<string>? Candidates { get; init; }
 
@@ -21,6 +24,9 @@ public sealed record Intent(ClusterRules Rules)
 
     /// <summary>Whether a copy of the primary is wanted, which its waiting commits would block.</summary>
     public bool CopiesPrimary { get; init; }
+
+    /// <summary>Whether a commit waits on a primary that is not open, as its agent's first one may.</summary>
+    public bool HasWaitingCommit { get; init; }
 
     /// <summary>Whether an operator accepts that commits may be lost.</summary>
     public bool AcceptsLoss { get; init; }

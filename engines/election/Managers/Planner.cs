@@ -50,6 +50,7 @@ public static class Planner
                 .ThenByDescending(report => report.Name == survey.Records[^1].Primary);
         return candidates.FirstOrDefault(candidate =>
             history.Any(end => end.Term == candidate.Log?.Term && candidate.Log <= end)
+            && (!candidate.CannotFetch || candidate.Log == survey.Best.Log)
             && (
                 election.IsForced
                     ? election.Rules.Find(candidate.Name) is { Votes: true }

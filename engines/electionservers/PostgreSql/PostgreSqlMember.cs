@@ -41,6 +41,7 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
     );
 
     private State? _lastState;
+    private (string Process, long Applied)? _idleAt;
 
     /// <inheritdoc/>
     public async Task<ServerLook> LookAsync(VoterState state)
@@ -70,7 +71,7 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
 
         // A standby that has restarted finds the end of its WAL by replaying it. One that may have received a marker
         // knows its term only when it has replayed that.
-        var hasBacklog = server.IsStandby && !server.IsIdle && !(server.Applied >= server.Received);
+        var hasBacklog = server.IsStandby && !IsAtEndOfWal(server) && !(server.Applied >= server.Received);
         var isKnown = !hasBacklog || (server.Received is not null && server.Term >= state.Acted);
         var link = Link.Parse(server.ConnInfo);
         var isTermLink =
@@ -186,6 +187,14 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
         return new NpgsqlConnection(settings.ConnectionString);
     }
 
+    // Every reload, and so every seal, makes an idle standby search for WAL again.
+    private bool IsAtEndOfWal(State server)
+    {
+        var place = (host.ProcessName, server.Applied);
+        _idleAt = server.IsIdle ? place : _idleAt;
+        return server.IsIdle || (server is { Received: null, HasSource: false } && _idleAt == place);
+    }
+
     private ServerRole RoleOf(State state) =>
         state switch
         {
@@ -201,6 +210,7 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
         var row = await _session.QueryRowAsync(ReadState);
         var timelines = Timelines.Read(dataFolder);
         var marker = row.Number("marker");
+        var marked = marker & uint.MaxValue ?? timelines.Newest;
         return new(
             IsStandby: row.IsOn("is_standby"),
             Leads: row.Number("leads"),
@@ -210,7 +220,7 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
             Received: row.Number("received"),
             Applied: row.Number("applied") ?? 0,
             Term: marker >> 32 ?? 0,
-            MarkedTimeline: marker & uint.MaxValue ?? timelines.Newest,
+            MarkedEnd: timelines.EndOf(marked) is { } end && Timelines.HasWalAfter(dataFolder, marked) ? end : null,
             timelines
         )
         {
@@ -262,7 +272,7 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
         long? Received,
         long Applied,
         long Term,
-        long MarkedTimeline,
+        long? MarkedEnd,
         Timelines Timelines
     )
     {
@@ -280,7 +290,7 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
         private long End => IsStandby ? Math.Max(Received ?? 0, Applied) : Applied;
 
         // A promotion that died before its marker has written WAL that belongs to no term.
-        public Position Log => new(Term, Math.Min(End, Timelines.EndOf(MarkedTimeline) ?? End));
+        public Position Log => new(Term, Math.Min(End, MarkedEnd ?? End));
 
         public bool HasUnmarkedWal => Log.Offset < End;
     }

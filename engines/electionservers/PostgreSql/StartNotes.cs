@@ -8,13 +8,19 @@ namespace Ham4Db.ElectionServers.PostgreSql;
 /// <param name="Lsn">The byte position.</param>
 public readonly record struct WalPlace(long Timeline, long Lsn);
 
+/// <summary>The file in the data directory that makes a server start in recovery.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Text">Its content.</param>
+public sealed record StandbySignal(string Name, string Text);
+
 /// <summary>
 /// Decides before each start whether the server starts as a standby. A primary writes WAL even if it cannot commit, so
 /// restored data would fork the log of its term. Recovery empties unlogged tables, so an orderly restart must avoid it.
 /// </summary>
 /// <param name="folder">The directory of <see cref="TermSettings"/>.</param>
 /// <param name="dataFolder">The data directory.</param>
-public sealed class StartNotes(string folder, string dataFolder)
+/// <param name="signal">The engine's file for a start in recovery; null for that of PostgreSQL.</param>
+public sealed class StartNotes(string folder, string dataFolder, StandbySignal? signal = null)
 {
     private string Leading => Path.Combine(folder, "leading");
 
@@ -42,7 +48,8 @@ public sealed class StartNotes(string folder, string dataFolder)
         }
 
         ForgetLeading();
-        DurableFile.Write(Path.Combine(dataFolder, "standby.signal"), [], DurableFile.Private);
+        var (name, text) = signal ?? new("standby.signal", "");
+        DurableFile.Write(Path.Combine(dataFolder, name), Encoding.ASCII.GetBytes(text), DurableFile.Private);
     }
 
     internal void NoteOpened(WalPlace place)

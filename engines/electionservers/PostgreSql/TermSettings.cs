@@ -9,7 +9,8 @@ namespace Ham4Db.ElectionServers.PostgreSql;
 /// backup that is restored elsewhere is a plain server.
 /// </summary>
 /// <param name="folder">A directory outside the data directory that belongs to the server's account.</param>
-public sealed class TermSettings(string folder)
+/// <param name="inert">The settings with which a server starts; null for those of PostgreSQL.</param>
+public sealed class TermSettings(string folder, IReadOnlyDictionary<string, string>? inert = null)
 {
     /// <summary>A standby name that no server has. Unlike read-only mode, no client can override it.</summary>
     internal const string Nobody = "ham4db_nobody";
@@ -63,7 +64,7 @@ public sealed class TermSettings(string folder)
             new Dictionary<string, string> { ["primary_conninfo"] = $"{connInfo} application_name=ham4db_fetch" }
         );
 
-    internal void WriteInert() => Write("inert.conf", Inert);
+    internal void WriteInert() => Write("inert.conf", inert ?? Inert);
 
     /// <summary>Detaches the settings from their process, whose ID a later one may get after a boot.</summary>
     internal void Withdraw() => PointAt(processId: 0);

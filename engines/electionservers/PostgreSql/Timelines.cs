@@ -6,6 +6,8 @@ namespace Ham4Db.ElectionServers.PostgreSql;
 /// <summary>A timeline with the places at which its ancestors end.</summary>
 internal sealed record Timelines(long Newest, IReadOnlyList<WalPlace> Ends)
 {
+    private const int SegmentNameLength = 24;
+
     /// <summary>Reads the newest history file, whose timeline a standby will follow.</summary>
     public static Timelines Read(string dataFolder)
     {
@@ -26,6 +28,17 @@ internal sealed record Timelines(long Newest, IReadOnlyList<WalPlace> Ends)
             ));
         return new(long.Parse(Path.GetFileNameWithoutExtension(file), NumberStyles.HexNumber), [.. ends]);
     }
+
+    /// <summary>Whether a server has WAL of a later timeline. A history file alone may have come from the archive.</summary>
+    public static bool HasWalAfter(string dataFolder, long timeline) =>
+        Directory
+            .EnumerateFiles(Path.Combine(dataFolder, "pg_wal"), new string('?', SegmentNameLength))
+            .Select(Path.GetFileName)
+            .Any(name =>
+                name!.Length == SegmentNameLength
+                && long.TryParse(name[..8], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var own)
+                && own > timeline
+            );
 
     /// <summary>Where a timeline ends; null for the newest, and for one that is no ancestor.</summary>
     public long? EndOf(long timeline) =>

@@ -66,6 +66,28 @@ public sealed class OwnPartsTests
         Assert.StartsWith("The agent of 10.0.1.1:3306 sends no heartbeats.", lost[0], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_forgotten_agent_stays_a_finding_where_its_vote_is_needed()
+    {
+        await using var host = await ApiHost.StartAsync();
+        var keys = await host.AddClusterAsync("10.0.1.", alias: "shop");
+        var clusterId = (await host.Store.Directory.GetAsync(ApiHost.Cancellation)).First().ClusterId;
+        var plain = await host.Service<TopologyReader>().ReadAsync(clusterId, ApiHost.Cancellation);
+        var members = plain.Members.Values.Select(member => member with { IsUnderElections = true });
+        var elected = new ClusterTopology(clusterId, members)
+        {
+            Desired = new() { Members = [new() { Key = keys[1] }] },
+        };
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var parts = ActivatorUtilities.CreateInstance<OwnParts>(host.Services, time);
+        Assert.Empty(parts.Check(elected));
+
+        time.Advance(TimeSpan.FromMinutes(3));
+
+        Assert.Empty(parts.Check(plain));
+        Assert.Equal(keys[1], Assert.Single(parts.Check(elected)).Instance);
+    }
+
     [Theory]
     [InlineData(SetupState.Running, "Ham4Db is still resuming from db1: Copy. The routers hold applications back.")]
     [InlineData(SetupState.Failed, "Resuming from db1 has failed: The disk is full.")]

@@ -64,6 +64,26 @@ public sealed class ProxySqlPublisherTests
     }
 
     [Fact]
+    public async Task A_former_primary_keeps_the_name_by_which_the_router_knows_it()
+    {
+        await using var proxy = new ProxySqlAdminServer();
+        proxy.Add(10, "localhost");
+        await using var host = await HostAsync(proxy.Key);
+        var keys = await AddAsync(host);
+
+        await host.KillAsync(keys[0]);
+        _ = (await host.GetAsync("/api/recover/127.0.0.1/3306")).Ok;
+        await UntilAsync(() => proxy.Runtime.StartsWith("10:127.0.0.2 ", StringComparison.Ordinal));
+        await host.ProbeAsync();
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+
+        Assert.Equal("10:127.0.0.2 20:127.0.0.3 20:localhost-off", proxy.Runtime);
+        var changes = proxy.Changes.Count;
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        Assert.Equal(changes, proxy.Changes.Count);
+    }
+
+    [Fact]
     public async Task A_switchover_holds_until_transactions_end_and_announces_the_primary()
     {
         await using var proxy = new ProxySqlAdminServer();

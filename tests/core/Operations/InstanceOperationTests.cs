@@ -140,6 +140,16 @@ public class InstanceOperationTests
         );
     }
 
+    [Fact]
+    public void A_restarted_primary_is_left_to_its_agent_under_elections()
+    {
+        var fleet = TestFleet.Oracle().Member([1], m => m with { IsUnderElections = true, RestartedReadOnly = true });
+
+        var plan = Plan(fleet, "set-writeable 1 force=true", new());
+
+        Assert.Contains("only its agent can open it", Text(plan), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("0-3-101", "0-1-100", "1 inject-empty-transactions 1")]
     [InlineData("7-3-2", "0-1-100", "1 inject-empty-transactions 1")]

@@ -471,20 +471,13 @@ public sealed class ProtectionVerdictTests
     [InlineData(ServerFlavor.MySql)]
     [InlineData(ServerFlavor.MariaDb)]
     [InlineData(ServerFlavor.PostgreSql)]
+    [InlineData(ServerFlavor.OpenGauss)]
     public void A_correct_setup_is_protected(ServerFlavor flavor)
     {
         var protection = ProtectionVerdict.Judge(ProtectedFleet.Of(flavor));
 
         Assert.Empty(protection.Lacks);
         Assert.True(protection.IsProtected);
-    }
-
-    [Fact]
-    public void A_correct_setup_of_openGauss_lacks_only_elections()
-    {
-        var protection = ProtectionVerdict.Judge(ProtectedFleet.Of(ServerFlavor.OpenGauss));
-
-        Assert.Equal(LackCode.NoElections, Assert.Single(protection.Lacks).Code);
     }
 
     [Theory]

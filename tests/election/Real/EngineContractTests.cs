@@ -29,6 +29,47 @@ public sealed class EngineContractTests
         await AssertUnconfirmedAsync(primary.TryInsertAsync());
     }
 
+    [Theory, Engines("PostgreSql")]
+    public async Task A_sealed_standby_keeps_showing_its_log_while_it_searches_the_archive(Engine engine)
+    {
+        await using var servers = await StartAsync(engine, count: 2);
+        var (primary, follower) = (servers["db1"], (PostgreSqlHost)servers["db2"]);
+        await servers.OpenAsync(term: 1, primary, follower);
+        await follower.Node.ExecuteAsync("ALTER SYSTEM SET restore_command = 'sleep 0.3; false'", Token);
+        await follower.Node.ExecuteAsync("ALTER SYSTEM SET wal_retrieve_retry_interval = '5s'", Token);
+        await follower.CrashAndStartAsync();
+        var log = await LogOfAsync(follower);
+
+        await follower.Adapter.SealAsync();
+
+        Assert.Equal(log, (await follower.Adapter.LookAsync(Enrolled(acted: 1))).Log);
+    }
+
+    [Theory, Engines("PostgreSql")]
+    public async Task The_history_file_of_a_stray_promotion_does_not_shorten_a_log(Engine engine)
+    {
+        await using var servers = await StartAsync(engine, count: 2);
+        var (primary, follower) = (servers["db1"], (PostgreSqlHost)servers["db2"]);
+        await servers.OpenAsync(term: 1, primary, follower);
+        var fork = (await LogOfAsync(follower)).Offset;
+        await primary.InsertAsync();
+        await follower.Adapter.SealAsync();
+        var log = await LogOfAsync(follower);
+        var timeline = await follower.Node.QueryAsync<long>(
+            "SELECT (remote_lsn - '0/0')::bigint & 65535 FROM pg_replication_origin_status",
+            Token
+        );
+
+        await File.WriteAllTextAsync(
+            Path.Combine(follower.Node.DataFolder, "pg_wal", $"{timeline + 1:X8}.history"),
+            $"{timeline}\t0/{fork:X}\tno recovery target specified\n",
+            Token
+        );
+
+        Assert.True(log.Offset > fork);
+        Assert.Equal(log, await LogOfAsync(follower));
+    }
+
     // MariaDB cannot keep this: it writes no marker behind two waiting commit groups.
     [Theory, Engines("MySql", "PostgreSql")]
     public async Task Commits_whose_acknowledgments_a_renewal_has_cut_off_succeed_in_the_new_term(Engine engine)

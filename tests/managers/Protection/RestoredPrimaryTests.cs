@@ -52,6 +52,34 @@ public sealed class RestoredPrimaryTests
         Assert.Empty(await lab.Writer.VerifyNoneLostAsync(lab.Servers[primary], Token));
     }
 
+    [LongFact]
+    public async Task A_restore_of_every_server_waits_for_the_command_that_status_names()
+    {
+        await using var lab = await SiteLab.StartAsync("postgresql", far: 0);
+        var servers = lab.Servers.Cast<PostgreSqlNode>().ToList();
+        var backups = await Task.WhenAll(servers.Select(server => DataCopy.TakeAsync(server, Token)));
+        await SwitchAsync(lab, 1);
+        await lab.Writer.StopAsync();
+        await Task.WhenAll(servers.Select(server => server.StopAsync(Token)));
+        Array.ForEach(backups, backup => backup.Restore());
+        await Task.WhenAll(servers.Select(server => server.StartAsync(Token)));
+        await lab.Cluster.WaitAsync("the advice", async () =>
+            $"{await lab.Manager.TryGetAsync("api/v2/clusters")}".Contains(
+                "Every server has lost commits",
+                StringComparison.Ordinal
+            )
+        );
+
+        await lab.Manager.RunAsync("recover", lab.Address(1));
+
+        await lab.Cluster.WaitAsync("a writable primary", async () =>
+            (await Task.WhenAll(servers.Select(IsWritableAsync))).Contains(true)
+        );
+
+        static async Task<bool> IsWritableAsync(PostgreSqlNode server) =>
+            await server.QueryAsync<string>("SHOW transaction_read_only", Token) == "off";
+    }
+
     private static async Task<int> AwaitReplacementAsync(SiteLab lab)
     {
         var primary = await lab.AwaitWritesAsync();

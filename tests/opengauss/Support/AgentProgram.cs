@@ -35,7 +35,8 @@ internal sealed class AgentProgram : IDisposable
         string authority = "",
         string certificate = "",
         string key = "",
-        string user = OpenGaussTopology.ManagerUser
+        string user = OpenGaussTopology.ManagerUser,
+        string? manager = null
     )
     {
         var access = new JsonObject();
@@ -69,6 +70,16 @@ internal sealed class AgentProgram : IDisposable
             },
             ["Access"] = access,
         };
+        if (manager is not null)
+        {
+            configuration["AdvertisedAddress"] = host;
+            configuration["Server"] = new JsonObject
+            {
+                ["Addresses"] = new JsonArray($"http://{manager}"),
+                ["IntervalSeconds"] = 1,
+            };
+        }
+
         Directory.CreateDirectory(Path.GetDirectoryName(stateFolder)!);
         var file = stateFolder + ".json";
         await File.WriteAllTextAsync(file, configuration.ToJsonString(JsonSerializerOptions.Default));

@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using Ham4Db.Core.Model;
+using Ham4Db.Core.Planning;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Configuration;
@@ -47,12 +48,14 @@ internal sealed class OpenGaussFleet : WatchedApp
     /// <param name="hasManager">openGauss's own manager answers.</param>
     /// <param name="configure">Changes the configuration.</param>
     /// <param name="needsStandIn">The test makes its fault by PostgreSQL's means.</param>
+    /// <param name="isProtected">The servers, agents and manager meet the conditions of protection.</param>
     public static async Task<OpenGaussFleet> StartAsync(
         PostgreSqlTopologyOptions topology,
         int seed = 0,
         bool hasManager = false,
         Func<Ham4DbOptions, Ham4DbOptions>? configure = null,
-        bool needsStandIn = false
+        bool needsStandIn = false,
+        bool isProtected = false
     )
     {
         var servers =
@@ -63,6 +66,13 @@ internal sealed class OpenGaussFleet : WatchedApp
         OpenGaussFleet? fleet = null;
         try
         {
+            var manager = isProtected ? $"127.0.0.1:{FreePorts.Choose()}" : null;
+            if (manager is not null)
+            {
+                await servers.PrepareForElectionsAsync(topology.SynchronousStandbyNames, CancellationToken.None);
+                configure = options => Protect(options, manager);
+            }
+
             var port = FreePorts.Choose(inARow: 2);
             List<Task<AgentProgram>> starts =
             [
@@ -75,7 +85,8 @@ internal sealed class OpenGaussFleet : WatchedApp
                         node.Port,
                         node.Host,
                         port,
-                        user: servers.AgentUser
+                        user: servers.AgentUser,
+                        manager: manager
                     )
                 ),
             ];
@@ -204,6 +215,18 @@ internal sealed class OpenGaussFleet : WatchedApp
         base.WaitForAsync(what, condition, limit ?? Generous);
 
     protected override async ValueTask StopServersAsync() => await StopAsync(Agents, Topology);
+
+    private static Ham4DbOptions Protect(Ham4DbOptions options, string listenAddress) =>
+        options with
+        {
+            ListenAddress = listenAddress,
+            DataLossPolicy = DataLossPolicy.Require,
+            AdministratorAccounts = [PostgreSqlAccounts.ManagerUser],
+            DiscoveryAllowedHosts = ["127.0.0.0/8"],
+            RecoveryPeriodBlockSeconds = 0,
+            HangToleranceMilliseconds = 10_000,
+            SwitchoverBudgetMilliseconds = 30_000,
+        };
 
     private static async Task StopAsync(IEnumerable<AgentProgram> agents, OpenGaussTopology topology)
     {

@@ -110,17 +110,17 @@ internal sealed class HostAgent(Site site, Server server) : Daemon(site.World, s
             .AddSingleton<DiskSpace>(new FillableDisk(server))
             .AddSingleton<HttpClients>(new AgentHttp(site, process))
             .AddSingleton<IDatabase>(database)
-            .AddSingleton<IDataReplacement>(new SimReplacement(database, _copy))
+            .AddSingleton<IDataReplacement>(provider => new SimReplacement(
+                database,
+                _copy,
+                provider.GetRequiredService<VoterFile>()
+            ))
             .AddSingleton<InstanceAgentService>();
-        if (server is not OpenGaussServer)
-        {
-            services.AddSingleton<IElectedServer>(provider =>
-                SimMember.Beside(server, process, () =>
-                    provider.GetRequiredService<OperationDesk>().State.HalfBuiltBy is not null
-                )
-            );
-        }
-
+        services.AddSingleton<IElectedServer>(provider =>
+            SimMember.Beside(server, process, () =>
+                provider.GetRequiredService<OperationDesk>().State.HalfBuiltBy is not null
+            )
+        );
         if (site.Setup.IsSupervised)
         {
             services

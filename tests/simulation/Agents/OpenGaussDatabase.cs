@@ -66,17 +66,20 @@ internal sealed class OpenGaussDatabase(OpenGaussServer server, AgentOptions opt
     public override async Task<FollowedSource> ReadSourceAsync(CancellationToken cancellationToken) =>
         FollowedSource.Of(await DescribeAsync(members: false, cancellationToken));
 
-    public override async Task InstallAsync(
+    public override Task InstallAsync(
         IReadOnlyList<Entry> copy,
         ActRequest request,
         IActionProgress progress,
         CancellationToken cancellationToken
-    )
+    ) => BuildAsync(term: null, progress, cancellationToken);
+
+    /// <summary>Runs gs_ctl build, with the key of a term or with none.</summary>
+    public async Task BuildAsync(long? term, IActionProgress progress, CancellationToken cancellationToken)
     {
         _server.SetConnectionMode(isLockedOut: false, pinnedTo: null);
         progress.FolderIsHalfBuilt();
         await StopHardAsync(cancellationToken);
-        var donor = Primary;
+        var donor = Primary is { } primary && (primary.Key is null || primary.LedTerm == term) ? primary : null;
         var log = await CopyAsync(donor, cancellationToken);
         await StopHardAsync(cancellationToken);
         Tell($"builds the server from {donor}");
@@ -106,7 +109,8 @@ internal sealed class OpenGaussDatabase(OpenGaussServer server, AgentOptions opt
         instance.LastSource = _lastSource;
     }
 
-    private static Role RoleOf(OpenGaussServer server) => server.IsStandby ? Role.Standby : Role.Primary;
+    private static Role RoleOf(OpenGaussServer server) =>
+        server is { IsStandby: true, IsHeldBack: false } ? Role.Standby : Role.Primary;
 
     private static Member MemberOf(OpenGaussServer server) =>
         new()
@@ -179,7 +183,7 @@ internal sealed class OpenGaussDatabase(OpenGaussServer server, AgentOptions opt
             Pid = link.Id,
             PeerRole = Role.Standby,
             State = StreamState.StreamStreaming,
-            SyncState = _server.RequiredStandbys > 0 ? SyncState.SyncQuorum : SyncState.SyncAsync,
+            SyncState = _server.WaitsFor(link) ? SyncState.SyncQuorum : SyncState.SyncAsync,
             MostAvailable = false,
             Channel = ChannelTo(link.Replica),
         };
@@ -227,7 +231,12 @@ internal sealed class OpenGaussDatabase(OpenGaussServer server, AgentOptions opt
 
     private Task StartAsync(Role role, CancellationToken cancellationToken)
     {
-        if (_server.Phase == ServerPhase.Down && role != Role.Unknown)
+        if (_server is { Phase: ServerPhase.Down, StartsInert: true })
+        {
+            _server.PrepareStart();
+            _server.StartsAsStandby = !_server.IsResuming;
+        }
+        else if (_server.Phase == ServerPhase.Down && role != Role.Unknown)
         {
             _server.StartsAsStandby = role != Role.Primary;
             _server.IsGrantedAtStart = role == Role.Primary;

@@ -24,17 +24,22 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
     protected string Name => $"{server.Key()}";
 
     public static SimMember Beside(Server server, SimProcess agent, Func<bool> isHalfBuilt) =>
-        server is BinlogServer binlog
-            ? new BinlogMember(binlog, agent, isHalfBuilt)
-            : new PostgreSqlMember((PostgreSqlServer)server, agent, isHalfBuilt);
+        server switch
+        {
+            BinlogServer binlog => new BinlogMember(binlog, agent, isHalfBuilt),
+            PostgreSqlServer postgres => new PostgreSqlMember(postgres, agent, isHalfBuilt),
+            _ => new OpenGaussMember((OpenGaussServer)server, agent, isHalfBuilt),
+        };
 
-    public Task<string?> WhyNotEnrollAsync() => Task.FromResult<string?>(null);
+    public virtual Task<string?> WhyNotEnrollAsync() => Task.FromResult<string?>(null);
+
+    public virtual void ForgetData() { }
 
     public async Task<ServerLook> LookAsync(VoterState state)
     {
-        if (server is { IsOwedStart: true, Phase: ServerPhase.Down } && !isHalfBuilt())
+        if (server.Phase == ServerPhase.Down && !isHalfBuilt())
         {
-            server.Start();
+            WhileDown(state);
         }
 
         if (isHalfBuilt() || !await AnswersAsync())
@@ -77,14 +82,7 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
 
         SourceLook? Answer() =>
             source.LedTerm == record.Term
-                ? new(
-                    new(record.Term, source.Log.Count),
-                    CanFollow(source, record),
-                    source.IsWritable
-                        && source.Senders.Links.Exists(link =>
-                            source is WalServer wal ? wal.WaitsFor(link) : link.Acknowledges
-                        )
-                )
+                ? new(new(record.Term, source.Log.Count), CanFollow(source, record), IsOpen(source, record))
                 : null;
     }
 
@@ -94,6 +92,18 @@ internal abstract class SimMember(Server server, SimProcess agent, Func<bool> is
     protected abstract ServerLook Look(VoterState state);
 
     protected abstract bool CanFollow(Server source, TermRecord record);
+
+    protected virtual bool IsOpen(Server source, TermRecord record) =>
+        source.IsWritable
+        && source.Senders.Links.Exists(link => source is WalServer wal ? wal.WaitsFor(link) : link.Acknowledges);
+
+    protected virtual void WhileDown(VoterState state)
+    {
+        if (server.IsOwedStart)
+        {
+            server.Start();
+        }
+    }
 
     protected static string HostOf(TermRecord record, ReplicaRoute route) =>
         route.Source is { } address ? address[..address.LastIndexOf(':')] : record.Rules.Find(record.Primary)!.Host;

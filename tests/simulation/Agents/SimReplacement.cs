@@ -1,5 +1,6 @@
 extern alias Agent;
 
+using Agent::Ham4Db.Agent.Elections;
 using Agent::Ham4Db.Agent.Instances;
 using Agent::Ham4Db.Agent.Protocol;
 using Agent::Ham4Db.Agent.Rebuilding;
@@ -15,7 +16,7 @@ internal sealed class DataCopy
 }
 
 /// <summary>The steps of a rebuild, on a simulated server.</summary>
-internal sealed class SimReplacement(SimDatabase database, DataCopy copy) : IDataReplacement
+internal sealed class SimReplacement(SimDatabase database, DataCopy copy, VoterFile voter) : IDataReplacement
 {
     public DataFacts Inspect() => new() { HoldsData = true, Bytes = 1 << 20 };
 
@@ -37,14 +38,16 @@ internal sealed class SimReplacement(SimDatabase database, DataCopy copy) : IDat
             throw new IOException("No space left on device");
         }
 
-        // As with the real agent, an export of openGauss cannot be proven complete.
-        var isComplete = database is not OpenGaussDatabase;
+        // As with the real agent, only a term's history proves an export of openGauss complete.
+        var isComplete = database is not OpenGaussDatabase || voter.Stored?.State.FindSharedEnd() is not null;
         database.Server.World.SavedRows.UnionWith(isComplete ? database.Server.StoredRows : []);
         return new() { Complete = isComplete };
     }
 
     public Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
-        database.InstallAsync(copy.Log, request, progress, cancellationToken);
+        database is OpenGaussDatabase openGauss
+            ? openGauss.BuildAsync(voter.IsEnrolled ? voter.Stored!.State.Promised : null, progress, cancellationToken)
+            : database.InstallAsync(copy.Log, request, progress, cancellationToken);
 
     public Task StartAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
         database is OpenGaussDatabase

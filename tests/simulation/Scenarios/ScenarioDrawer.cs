@@ -194,7 +194,8 @@ internal sealed class ScenarioDrawer(Dice dice)
             RequiresNoLoss = dice.Chance(30),
             StartsWritable = setup.IsMySqlFamily && dice.Chance(30),
             SkipsSync = setup.IsMySqlFamily && dice.Chance(15),
+            CopiesSettings = setup.Engine == SimEngine.OpenGauss,
         };
-        return weaker.MeetsConditions ? Weaken(setup) : weaker;
+        return weaker.IsProtected ? Weaken(setup) : weaker;
     }
 }

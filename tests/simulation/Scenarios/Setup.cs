@@ -96,14 +96,17 @@ internal sealed record Setup(SimEngine Engine)
     /// <summary>Operators schedule switchovers, rolling restarts and drills, instead of starting them immediately.</summary>
     public bool SchedulesWork { get; init; }
 
+    /// <summary>openGauss has its default sync_config_strategy, with which its agents hold no elections.</summary>
+    public bool CopiesSettings { get; init; }
+
     public bool IsPlaced => Zones.Count > 0 || StandbyServers > 0;
 
     public bool IsMySqlFamily => Engine is SimEngine.MySql or SimEngine.MariaDb;
 
     /// <summary>Decided here from the definition, not by the product.</summary>
-    public bool IsProtected => Engine != SimEngine.OpenGauss && MeetsConditions;
+    public bool IsProtected => MeetsConditions && !CopiesSettings;
 
-    /// <summary>It lacks nothing, unless its engine cannot hold elections.</summary>
+    /// <summary>It lacks nothing but, at most, the elections.</summary>
     public bool MeetsConditions =>
         SourceOf.Count(source => source == 0) >= 2
         && HasAgents

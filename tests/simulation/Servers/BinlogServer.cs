@@ -81,7 +81,9 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
 
     public BinlogPlace Applied { get; private set; }
 
-    public bool HasStuckCommit => Waiting.Count > 0 && !Senders.Links.Exists(link => link.Acknowledges);
+    public bool HasStuckCommit =>
+        Waiting is [var oldest, ..]
+        && (Now - oldest.Since > TimeSpan.FromSeconds(1) || !Senders.Links.Exists(link => link.Acknowledges));
 
     public override bool IsApplyingBacklog => IsApplying && Waiting.Count == 0 && _relay.Count > 0;
 

@@ -2,6 +2,9 @@ using Ham4Db.Simulator.Scenarios;
 
 namespace Ham4Db.Simulator.Servers;
 
+/// <summary>The role that an agent has given to one process of its server.</summary>
+internal sealed record TermRole(long Term, bool Leads, bool IsOpen);
+
 /// <summary>
 /// openGauss 6. A standby tries every other member and takes the first primary that accepts it, unless disable_conn()
 /// limits it. Standbys copy their primary's settings, except for synchronous_standby_names. A promotion writes no record and repoints no standby.
@@ -12,6 +15,7 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
 
     private int _channel;
     private Server? _tried;
+    private bool _hasShutdownCheckpoint;
 
     public override int Port => 26000;
 
@@ -36,8 +40,30 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
     /// <summary>After a restart it reports no lock until it has reached a primary.</summary>
     public bool ReportsLock { get; private set; }
 
+    /// <summary>repl_uuid, which a standby must share with its primary; null if that is not checked.</summary>
+    public string? Key { get; set; }
+
+    public string UnknownKey => $"inert{Number}";
+
+    public TermRole? Role { get; set; }
+
+    /// <summary>It was started as a primary, and recovery.conf keeps it in recovery. It cannot be promoted.</summary>
+    public bool IsHeldBack { get; private set; }
+
+    /// <summary>The length of its log when its agent last opened it; null since it was sealed.</summary>
+    public int? OpenedAt { get; set; }
+
+    /// <summary>Its agent has removed recovery.conf after an orderly shutdown.</summary>
+    public bool IsResuming { get; set; }
+
+    /// <summary>Its agent has noted that it has written outside any term.</summary>
+    public bool IsForked { get; set; }
+
+    /// <summary>Its control file says "in production".</summary>
+    public bool HasCrashedAsPrimary => HasCrashed && !IsStandby;
+
     public override Server? WantedSource =>
-        NeedsWal && !IsLockedOut && !NeedsBuild ? _tried = PinnedTo ?? NextChannel() : null;
+        NeedsWal && !IsHeldBack && !IsLockedOut && !NeedsBuild ? _tried = PinnedTo ?? NextChannel() : null;
 
     public override TimeSpan ConnectRetry => TimeSpan.FromMilliseconds(200);
 
@@ -62,6 +88,25 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
         World.Tell($"{this} becomes a standby");
     }
 
+    public void PrepareStart() => IsResuming = _hasShutdownCheckpoint && Log.Count >= OpenedAt;
+
+    public void LeaveElections()
+    {
+        (StartsInert, IsResuming, IsForked) = (false, false, false);
+        (Key, Role, OpenedAt, LedTerm) = (null, null, null, null);
+        SetStandbyNames("ANY 1 (*)");
+        SetDefaultReadOnly(false);
+        SetConnectionMode(isLockedOut: false, pinnedTo: null);
+    }
+
+    public override bool Admits(Server replica) => Key is null || ((OpenGaussServer)replica).Key == Key;
+
+    public override void Install(IReadOnlyList<Entry> copy)
+    {
+        base.Install(copy);
+        (_hasShutdownCheckpoint, IsResuming, IsForked) = (false, false, false);
+    }
+
     public override int? FindStreamStart(Server replica) => IsStandby ? null : base.FindStreamStart(replica);
 
     public override void OnRefused()
@@ -76,7 +121,11 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
     public override void Receive(Link link, IReadOnlyList<Entry> entries, int end)
     {
         var source = (OpenGaussServer)link.Source;
-        SetDefaultReadOnly(source.IsDefaultReadOnly);
+        if (!Setup.IsProtected)
+        {
+            SetDefaultReadOnly(source.IsDefaultReadOnly);
+        }
+
         base.Receive(link, entries, end);
     }
 
@@ -92,6 +141,27 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
         IsStandby = StartsAsStandby || (Setup.BootsAsStandby && HasCrashed && !IsGrantedAtStart);
         ReportsLock = false;
         NeedsBuild = false;
+        _hasShutdownCheckpoint = false;
+        IsHeldBack = StartsInert && !IsStandby && !IsResuming;
+        IsStandby |= IsHeldBack;
+        if (StartsInert)
+        {
+            Key = UnknownKey;
+            SetStandbyNames(PostgreSqlServer.Nobody);
+        }
+    }
+
+    protected override void OnShutdown()
+    {
+        base.OnShutdown();
+        _hasShutdownCheckpoint = !IsStandby;
+    }
+
+    protected override void OnExit()
+    {
+        base.OnExit();
+        AgentLink = null;
+        Role = null;
     }
 
     protected override void OnStarted()
@@ -118,6 +188,12 @@ internal sealed class OpenGaussServer(World world, Host host, Setup setup) : Wal
         StartsAsStandby = false;
         NeedsBuild = false;
         WrittenTimeline = Log[^1].Origin + 1;
+
+        // Every record after the promotion carries the requested term.
+        if (Role is { Leads: true } role)
+        {
+            WriteMarker(role.Term);
+        }
     }
 
     private Server NextChannel()

@@ -39,6 +39,22 @@ public sealed class RoutineTests(SharedPlayer shared) : IClassFixture<SharedPlay
         Assert.Single(transcript, line => line.Contains("DeadPrimary on db1", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("MariaDb")]
+    [InlineData("OpenGauss")]
+    public void A_rolling_restart_ends_with_another_primary(string engine)
+    {
+        var setup = new Setup(Enum.Parse<SimEngine>(engine)) { Managers = 3, HasRouter = true };
+        var fault = new Fault(FaultKind.RollingRestart, FaultTarget.Primary, FaultTrigger.Milliseconds, After: 700, 0);
+
+        var result = shared.Player.Play(new Scenario(Seed: 1, setup, [fault]), Detail.EventsAndLogs);
+
+        Assert.Empty(result.Violations);
+        Assert.Contains(result.Transcript, line =>
+            line.Contains("(PlannedTakeover) of db1 succeeded", StringComparison.Ordinal)
+        );
+    }
+
     [Fact]
     public void A_drill_runs_although_it_was_due_while_its_manager_was_down()
     {

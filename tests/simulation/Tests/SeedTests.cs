@@ -48,9 +48,8 @@ public sealed class SeedTests(FixedSeeds seeds) : IClassFixture<FixedSeeds>
                 .Except(scenarios.SelectMany(scenario => scenario.Faults).Select(fault => fault.Kind))
         );
 
-        // openGauss is never protected.
         Assert.Equal(
-            (2 * Enum.GetValues<SimEngine>().Length) - 1,
+            2 * Enum.GetValues<SimEngine>().Length,
             seeds.Results.DistinctBy(result => (result.Engine, result.IsProtected)).Count()
         );
     }

@@ -15,6 +15,7 @@ public sealed class OpenGaussTopology : IAsyncDisposable
 
     private readonly IAsyncDisposable _servers;
     private readonly string _folder;
+    private readonly List<ReplicationPort> _ports = [];
 
     private OpenGaussTopology(IAsyncDisposable servers, string folder, IReadOnlyList<PostgreSqlNode> nodes) =>
         (_servers, _folder, Nodes) = (servers, folder, nodes);
@@ -191,7 +192,63 @@ public sealed class OpenGaussTopology : IAsyncDisposable
         File.WriteAllText(Path.Combine(node.Folder, "lock-delay"), $"{seconds}");
     }
 
-    public ValueTask DisposeAsync() => _servers.DisposeAsync();
+    /// <summary>Restarts every server with <c>sync_config_strategy = none_node</c>. A stand-in also gets terms and keys.</summary>
+    /// <exception cref="TopologyException">A server does not start.</exception>
+    public async Task PrepareForElectionsAsync(string synchronousStandbyNames, CancellationToken cancellationToken)
+    {
+        await (IsReal ? Task.CompletedTask : TeachTermsAsync(cancellationToken));
+
+        // The primary goes first, so that its standbys receive its last checkpoint.
+        foreach (var node in Nodes)
+        {
+            await RunAsync("gs_ctl", "stop", "-D", node.DataFolder, "-m", "fast");
+        }
+
+        foreach (var node in Nodes)
+        {
+            await (IsReal ? Task.CompletedTask : TranslateAsync(node, cancellationToken));
+            await RunAsync("gs_guc", "set", "-D", node.DataFolder, "-c", "sync_config_strategy='none_node'");
+            var names = $"synchronous_standby_names='{synchronousStandbyNames}'";
+            await RunAsync("gs_guc", "set", "-D", node.DataFolder, "-c", names);
+            await RunAsync("gs_ctl", "start", "-D", node.DataFolder, "-M", node == Primary ? "primary" : "standby");
+        }
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _ports.ForEach(port => port.Dispose());
+        return _servers.DisposeAsync();
+    }
+
+    private static async Task<string> ReadResourceAsync(string name, CancellationToken cancellationToken)
+    {
+        await using var stream = typeof(OpenGaussTopology).Assembly.GetManifestResourceStream(name)!;
+        using var reader = new StreamReader(stream);
+        return await reader.ReadToEndAsync(cancellationToken);
+    }
+
+    private async Task TeachTermsAsync(CancellationToken cancellationToken)
+    {
+        var accounts = Nodes.Select(node =>
+            $"CREATE ROLE {node.Name} LOGIN REPLICATION PASSWORD '{PostgreSqlAccounts.ReplicationPassword}';"
+        );
+        var script = await ReadResourceAsync("terms.sql", cancellationToken);
+        await Primary.ExecuteAsync(string.Concat(accounts.Append(script)), cancellationToken);
+    }
+
+    private async Task TranslateAsync(PostgreSqlNode node, CancellationToken cancellationToken)
+    {
+        var port = new ReplicationPort(node);
+        _ports.Add(port);
+        var facts = Path.Combine(node.Folder, "node.env");
+        var text = await File.ReadAllTextAsync(facts, cancellationToken);
+        text = text.Replace($"ha_port={node.Port}", $"ha_port={port.Port}", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(facts, $"{text}link_user={node.Name}\n", cancellationToken);
+
+        // These settings would override the translated ones.
+        await File.WriteAllTextAsync(Path.Combine(node.DataFolder, "postgresql.auto.conf"), "", cancellationToken);
+        await RunAsync("translate", node.Folder);
+    }
 
     private async Task LetStandbysChooseAsync(CancellationToken cancellationToken)
     {
@@ -209,9 +266,7 @@ public sealed class OpenGaussTopology : IAsyncDisposable
 
     private async Task CreateFunctionsAsync(CancellationToken cancellationToken)
     {
-        await using var stream = typeof(OpenGaussTopology).Assembly.GetManifestResourceStream("openGauss.sql")!;
-        using var reader = new StreamReader(stream);
-        await Primary.ExecuteAsync(await reader.ReadToEndAsync(cancellationToken), cancellationToken);
+        await Primary.ExecuteAsync(await ReadResourceAsync("openGauss.sql", cancellationToken), cancellationToken);
         // An agent that comes too early is refused, and stays away for a while.
         foreach (var node in Nodes)
         {
@@ -233,6 +288,7 @@ public sealed class OpenGaussTopology : IAsyncDisposable
                 name={Nodes[i].Name}
                 host={Nodes[i].Host}
                 port={Nodes[i].Port}
+                ha_port={Nodes[i].Port}
                 id={6001 + i}
                 configured={(
                     i == 0 ? 'P'
@@ -242,6 +298,7 @@ public sealed class OpenGaussTopology : IAsyncDisposable
                 cascade={(cascade ? 1 : 0)}
                 started_as={(cascade ? "cascade_standby" : "standby")}
                 replication_user={PostgreSqlAccounts.ReplicationUser}
+                link_user={PostgreSqlAccounts.ReplicationUser}
                 replication_password={PostgreSqlAccounts.ReplicationPassword}
                 manager_password={PostgreSqlAccounts.ManagerPassword}
 

@@ -16,8 +16,9 @@ CREATE FUNCTION opengauss.gs_get_recv_locations(OUT received_lsn text, OUT write
 -- Each node's folder, beside this one's, has a file that says what it is; of a key that comes twice the last counts.
 CREATE VIEW opengauss.nodes AS
 SELECT substring(env, '^name=(\S+)') AS name, substring(env, '\nhost=(\S+)') AS host, substring(env, '\nport=(\d+)') AS port, substring(env, '.*\ncascade=(\d)') = '1' AS cascade,
+  substring(env, '\nha_port=(\d+)') AS ha_port, substring(env, '.*\nheld=(\d)') = '1' AS is_held,
   folder = own AS is_own, pg_read_file(folder || '/inject', 0, 1000, true) AS injected
-FROM (SELECT regexp_replace(current_setting('data_directory'), '/[^/]+$', '') AS own) o,
+FROM (SELECT regexp_replace(pg_catalog.current_setting('data_directory'), '/[^/]+$', '') AS own) o,
   LATERAL (SELECT regexp_replace(own, '[^/]+$', '') || i AS folder FROM generate_series(1, 9) i) f,
   LATERAL (SELECT pg_read_file(folder || '/node.env', 0, 10000, true) AS env) e
 WHERE env IS NOT NULL;
@@ -28,10 +29,10 @@ CREATE FUNCTION opengauss.role_of(is_cascade boolean) RETURNS text LANGUAGE sql 
 -- openGauss says at once that its log has parted from its source's; PostgreSQL only logs it.
 CREATE FUNCTION opengauss.has_parted() RETURNS boolean LANGUAGE sql AS $$
   SELECT starts[cardinality(starts)] LIKE '%forked off current database system timeline%'
-  FROM string_to_array(pg_read_file(regexp_replace(current_setting('data_directory'), '[^/]+$', 'log')), 'starting PostgreSQL') starts $$;
+  FROM string_to_array(pg_read_file(regexp_replace(pg_catalog.current_setting('data_directory'), '[^/]+$', 'log')), 'starting PostgreSQL') starts $$;
 
 CREATE FUNCTION opengauss.pg_stat_get_stream_replications(OUT local_role text, OUT static_connections integer, OUT db_state text, OUT detail_information text) RETURNS SETOF record LANGUAGE sql AS $$
-  SELECT opengauss.role_of(n.cascade), (SELECT count(*)::int - 1 FROM opengauss.nodes),
+  SELECT CASE WHEN n.is_held THEN 'Primary' ELSE opengauss.role_of(n.cascade) END, (SELECT count(*)::int - 1 FROM opengauss.nodes),
     CASE WHEN n.injected IS NOT NULL THEN split_part(n.injected, '|', 1) WHEN NOT pg_is_in_recovery() OR r.status = 'streaming' THEN 'Normal' ELSE 'Need repair' END,
     CASE WHEN n.injected IS NOT NULL THEN split_part(rtrim(n.injected, E'\n'), '|', 2) WHEN NOT pg_is_in_recovery() OR r.status = 'streaming' THEN 'Normal'
       WHEN opengauss.has_parted() THEN 'WAL segment removed' WHEN r.pid IS NULL THEN 'Disconnected' ELSE 'Connecting...' END
@@ -45,7 +46,7 @@ CREATE FUNCTION opengauss.pg_stat_get_wal_senders(OUT pid bigint, OUT sender_pid
   SELECT s.pid::bigint, s.pid, opengauss.role_of(n.cascade), CASE WHEN p.cascade THEN 'Cascade Standby' ELSE 'Standby' END, 'Normal', initcap(s.state), s.backend_start, s.backend_start,
     s.sent_lsn, s.sent_lsn, s.sent_lsn, s.sent_lsn, s.write_lsn, s.write_lsn, s.flush_lsn, s.replay_lsn,
     '100%', initcap(s.sync_state), s.sync_priority, 'Off', n.host || ':' || n.port || '-->' || p.host || ':' || s.client_port
-  FROM pg_stat_replication s LEFT JOIN opengauss.nodes p ON p.name = s.application_name, opengauss.nodes n WHERE s.state <> 'backup' AND n.is_own ORDER BY s.pid $$;
+  FROM pg_catalog.pg_stat_replication s LEFT JOIN opengauss.nodes p ON p.name = s.application_name, opengauss.nodes n WHERE s.state <> 'backup' AND n.is_own ORDER BY s.pid $$;
 
 CREATE FUNCTION opengauss.pg_stat_get_wal_receiver(OUT receiver_pid integer, OUT local_role text, OUT peer_role text, OUT peer_state text, OUT state text,
   OUT sender_sent_location pg_lsn, OUT sender_write_location pg_lsn, OUT sender_flush_location pg_lsn, OUT sender_replay_location pg_lsn,
@@ -66,7 +67,7 @@ FROM opengauss.nodes n, opengauss.nodes p WHERE n.is_own AND NOT p.is_own;
 -- prohibit_connection is refused while the standby streams, and for some seconds after that: here for one, or as many as 'lock-delay' says.
 CREATE FUNCTION opengauss.disable_conn(mode text, host text, port integer) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
-  folder text := regexp_replace(current_setting('data_directory'), '/[^/]+$', '');
+  folder text := regexp_replace(pg_catalog.current_setting('data_directory'), '/[^/]+$', '');
   asked text := folder || '/data/disable_conn_asked';
   delay interval := coalesce(pg_read_file(folder || '/lock-delay', 0, 100, true), '1')::float * interval '1 s';
 BEGIN
@@ -95,4 +96,4 @@ CREATE FUNCTION opengauss.read_disable_conn_file(OUT disconn_mode text, OUT disc
       OR EXISTS (SELECT FROM generate_series(1, 9) i
         WHERE pg_read_file(top || i || '/data/postmaster.pid', 0, 1, true) IS NOT NULL AND pg_read_file(top || i || '/data/standby.signal', 0, 1, true) IS NULL)
     THEN string_to_array(rtrim(pg_read_file('disable_conn_file', 0, 200, true), E'\n'), ' ') END AS words
-    FROM regexp_replace(current_setting('data_directory'), '[^/]+/[^/]+$', '') top) f $$;
+    FROM regexp_replace(pg_catalog.current_setting('data_directory'), '[^/]+/[^/]+$', '') top) f $$;

@@ -29,6 +29,12 @@ static class WriteRules
                 $"{key} was demoted in a recovery and is made read-only whenever it is seen writable. Let it rejoin, or make it the primary again by a switchover. If it has no successor, run 'ham4db accept-primary {key}'."
             );
         }
+        if (context.Instance is { IsUnderElections: true, RestartedReadOnly: true })
+        {
+            draft.Refuse(
+                $"{key} has restarted, and only its agent can open it. 'ham4db status' says what that waits for."
+            );
+        }
         if (context.Instance.Snapshot.Replication is { UsesWal: true })
         {
             draft.Refuse(

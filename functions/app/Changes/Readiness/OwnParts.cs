@@ -20,6 +20,8 @@ public sealed class OwnParts(
     private const string ShowAgents = "ham4db agents";
     private const string ShowManagers = "ham4db managers";
 
+    private static readonly TimeSpan FirstHeartbeats = TimeSpan.FromMinutes(2);
+
     private readonly long _startedAt = time.GetTimestamp();
 
     /// <summary>The findings that concern a cluster. They are warnings, because a failover can work despite them.</summary>
@@ -145,6 +147,17 @@ public sealed class OwnParts(
         var key = member.Key;
         if (agents.Beside(key) is not [var agent, ..])
         {
+            // A silent agent is forgotten after a while, but its server's vote is still missing.
+            var isMissed =
+                member is { IsUnderElections: true, IsLastCheckValid: true } && !MemberHealth.IsExcused(member);
+            if (isMissed && topology.Desired.Find(key) is not null && time.GetElapsedTime(_startedAt) > FirstHeartbeats)
+            {
+                yield return AgentProblem(
+                    $"The agent of {key} sends no heartbeats. Start it, or remove its server.",
+                    key
+                );
+            }
+
             yield break;
         }
 

@@ -122,9 +122,10 @@ public sealed partial class AutoRebuild(
             .OfType<ClusterMember>()
             .Where(member => member.IsDiverged);
 
-        // No export of openGauss is complete, so each further attempt would only save its WAL again.
-        static bool IsRetried(DemotedInstance demotion) =>
-            demotion.IsRebuiltAutomatically() && demotion.Key.Engine != DatabaseEngine.OpenGauss;
+        // Without elections, no export of openGauss is complete, so each attempt would only save its WAL again.
+        bool IsRetried(DemotedInstance demotion) =>
+            demotion.IsRebuiltAutomatically()
+            && (state.HoldsElections() || demotion.Key.Engine != DatabaseEngine.OpenGauss);
     }
 
     private static IEnumerable<ClusterMember> FindRefusedRejoins(

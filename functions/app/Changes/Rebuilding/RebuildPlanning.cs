@@ -110,10 +110,7 @@ public sealed class RebuildPlanning(
             reasons.Add($"{manager} manages this cluster.");
         }
         // The store may be on this cluster, and then returns only with a replica. The agents have the term instead.
-        var isAwaited =
-            topology.Primary is { HoldsProtectedTerm: true } primary
-            && primary.Snapshot.SemiSync.ConnectedReplicas == 0
-            && topology.Members.ContainsKey(key);
+        var isAwaited = RebuildRules.LacksAcknowledger(topology) && topology.Members.ContainsKey(key);
         if (store.DetachedSince is not null && !isAwaited)
         {
             reasons.Add("This manager cannot reach the shared store.");

@@ -45,6 +45,12 @@ public sealed class ReplicaAttachment(
         var key = rebuild.Request.Instance;
         var server = await ProbeAsync(key, cancellationToken);
         var topology = await reader.ProbeAsync(clusterId, ProbeTimeouts.Patient, dead: null, cancellationToken);
+        // The agents elect only a member that has followed the term, so nothing is left to attach.
+        if (topology.Members.GetValueOrDefault(key) is { IsUnderElections: true, HoldsTerm: true })
+        {
+            return rebuild.Finish();
+        }
+
         if (RebuildRules.WorkingPrimary(topology)?.Snapshot is not { } primary || primary.Key == key)
         {
             return rebuild with { Progress = "waiting for a primary" };

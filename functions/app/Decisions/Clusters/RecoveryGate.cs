@@ -43,7 +43,7 @@ public static class RecoveryGate
     /// <param name="now">The time (UTC).</param>
     public static ClusterState EndLeft(ClusterState state, RecoveryRecord active, DateTimeOffset now)
     {
-        var left = active with { EndedAt = now, Status = RecoveryStatus.Failed, Errors = [RecoveryRecord.Abandoned] };
+        var left = active.Abandon(now);
         var pause = state.Term is { IsProtected: true } ? FirstRetry : (TimeSpan?)null;
         var ended = state with
         {

@@ -133,6 +133,9 @@ internal static class StoredHealth
         // Why a primary was not replaced does not explain why it stays read-only after its return.
         var isObsolete =
             primary is { IsLastCheckValid: true, LostAtRestart: "" } && block?.Code != AnalysisCode.NoWriteablePrimary;
-        return isObsolete || state.ActiveRecovery is not null ? null : block?.Reason;
+        // The agents' own wait begins only when the gate has agreed.
+        return isObsolete || state.ActiveRecovery is not null || view.Record.ElectionWait is not null
+            ? null
+            : block?.Reason;
     }
 }

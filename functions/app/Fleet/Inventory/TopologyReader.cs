@@ -1,4 +1,5 @@
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Ports;
 using Ham4Db.Core.Reconciliation;
@@ -202,6 +203,10 @@ public sealed class TopologyReader(
                 StartedAfter = HasRestarted(member, snapshot) ? LastProbeBeforeStart(member) : member.StartedAfter,
                 LastReplicationTls = snapshot.Replication is { } channel ? channel.Tls : member.LastReplicationTls,
                 CommitWait = MeasureCommitWait(member, snapshot, now),
+                ShortfallSince =
+                    !snapshot.IsReplica && CommitCheck.LacksAcknowledgers(snapshot)
+                        ? member.ShortfallSince ?? now
+                        : null,
                 BinlogPositionUnchangedSince = StandsStill(member.Snapshot, snapshot)
                     ? member.BinlogPositionUnchangedSince ?? member.LastChecked
                     : null,

@@ -213,9 +213,8 @@ public static class SharedStorage
     {
         if (table == FleetTables.Recoveries)
         {
-            return FleetJson.Write(
-                KeepSuccess(ReadRecovery(row.Merged), ReadRecovery(row.Ours), ReadRecovery(row.Theirs))
-            );
+            RecoveryRecord?[] places = [ReadRecovery(row.Ours), ReadRecovery(row.Theirs)];
+            return FleetJson.Write(KeepSuccess(KeepEnd(ReadRecovery(row.Merged), places), places));
         }
 
         if (table != FleetTables.Decisions)
@@ -233,6 +232,16 @@ public static class SharedStorage
         merged is { IsAbandoned: true }
             ? Array.Find(places, place => place is { Status: RecoveryStatus.Succeeded } && place.Uid == merged.Uid)
                 ?? merged
+            : merged;
+
+    /// <summary>A merge by property can take the time of the end from one place, and the status from one that missed it.</summary>
+    internal static RecoveryRecord? KeepEnd(RecoveryRecord? merged, params RecoveryRecord?[] places) =>
+        merged is { EndedAt: not null, Status: RecoveryStatus.Running }
+        && Array.Find(places, place => place is { EndedAt: not null }) is { } ended
+            ? ended with
+            {
+                Acknowledgement = merged.Acknowledgement,
+            }
             : merged;
 
     private static RecoveryRecord? ReadRecovery(string? json) =>

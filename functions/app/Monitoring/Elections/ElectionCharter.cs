@@ -102,7 +102,8 @@ public sealed class ElectionCharter(
     private string? FindOwnObstacle(ClusterTopology topology) =>
         managers.Living.Concat(managers.Missing).FirstOrDefault(manager => !manager.HoldsElections) is { } outdated
             ? $"The manager {outdated.Name} runs a release without elections."
-        : driver.FindLink(topology) is null ? "The configuration names no replication account."
+        : driver.FindLink(topology) is null && ElectionDriver.EngineOf(topology) != DatabaseEngine.OpenGauss
+            ? "The configuration names no replication account."
         : null;
 
     // The next pass finds the charter ended, and tells the store.

@@ -152,7 +152,7 @@ public sealed class ElectionWatch(
 
     private Intent Intend(ClusterState state, ClusterTopology topology)
     {
-        var intent = ElectionWishes.Of(state, topology);
+        var intent = ElectionWishes.WithCopy(ElectionWishes.Of(state, topology), state, topology);
 
         // Only a manager that knows the desired state and the present primary may change the rules.
         var mayChange =

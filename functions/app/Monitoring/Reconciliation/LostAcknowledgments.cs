@@ -27,7 +27,9 @@ public sealed class LostAcknowledgments(
     /// <summary>Whether the primary's commits may be stuck. Queued commits also make a full probe time out.</summary>
     public static bool AreSuspected(ClusterMember primary) =>
         primary is { IsDemoted: false, InMaintenance: false, Downtime: null, LostAtRestart.Length: 0 }
-        && primary.Snapshot is { GtidKind: GtidKind.MariaDb, IsReadOnly: false, SemiSync.SourceEnabled: true }
+        && primary.Snapshot is { GtidKind: GtidKind.MariaDb, SemiSync.SourceEnabled: true }
+        // An agent opens its primary with a commit of its own.
+        && (primary.IsUnderElections || !primary.Snapshot.IsReadOnly)
         && (primary.IsLastCheckValid ? primary.CommitWait > TimeSpan.Zero : primary.IsLastCheckPartial);
 
     /// <summary>Starts a check unless one is running, without waiting for it.</summary>

@@ -54,10 +54,7 @@ public sealed class Rebuilds(
             // What refused the last plan may have ended with another rebuild or a recovery, and commits may be waiting.
             var situation = $"{state.Epoch} {state.Demoted.Count} {string.Join(' ', due.Select(m => m.Key))}";
             var again = due.Exists(member => member.IsDemoted) ? PlanAgain : SuspectAgain;
-            if (
-                topology.Primary is
-                { IsLastCheckValid: true, HoldsProtectedTerm: true, Snapshot.SemiSync.ConnectedReplicas: 0 }
-            )
+            if (topology.Primary is { IsLastCheckValid: true } && RebuildRules.LacksAcknowledger(topology))
             {
                 // Commits wait for this rebuild, so it must not wait for the next regular probe.
                 cluster.Instances.GetValueOrDefault(topology.Primary.Key)?.LookAgain(time.GetSteadyNow());

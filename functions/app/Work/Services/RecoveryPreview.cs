@@ -51,6 +51,11 @@ internal static class RecoveryPreview
             Site = request?.Site,
             Unroutable = view.Record.Unroutable,
         };
+        if (isPrimary && view.Record.ElectionWait is { } wait && !policy.IsForced)
+        {
+            return AwaitElection(RecoveryPlanner.PlanDeadPrimary(topology, failed, policy, candidate), wait);
+        }
+
         var isInGroup = member.Snapshot.GroupName.Length > 0 && topology.ReplicasOf(failed).Count > 0;
         return isInGroup ? RecoveryPlanner.PlanDeadGroupMember(topology, failed, policy, candidate)
             : isPrimary ? RecoveryPlanner.PlanDeadPrimary(topology, failed, policy, candidate)
@@ -76,4 +81,16 @@ internal static class RecoveryPreview
             throw OperationException.Refused($"{key} is not an instance of cluster {view.Record.Name}.");
         }
     }
+
+    // The agents know the logs better than any probe, and the managers' steps would not run.
+    private static RecoveryPlan AwaitElection(RecoveryPlan plan, string reason) =>
+        plan with
+        {
+            Candidate = null,
+            Steps = [],
+            Verdicts = [],
+            LostReplicas = [],
+            Commits = null,
+            Blockers = [new(BlockerCode.NoCandidate, reason)],
+        };
 }

@@ -34,7 +34,7 @@ internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, INameServ
         CancellationToken cancellationToken
     )
     {
-        plan.Refusals.AddRange(plan.Hosts.Select(name => WhyUnusable(name, plan.Name)).OfType<string>());
+        plan.Refusals.AddRange(plan.Hosts.Select(name => WhyUnusable(name, plan)).OfType<string>());
         if (plan.Refusals.Count > 0)
         {
             return [];
@@ -123,15 +123,15 @@ internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, INameServ
             cancellationToken
         );
 
-    private string? WhyUnusable(string name, string cluster) =>
+    private string? WhyUnusable(string name, SetupPlan plan) =>
         options.Stored.FindHost(name) switch
         {
             null or { RemovedAt: not null } =>
                 $"{AgentFailures.Clean(name)} has not joined. Run 'ham4db-agent join' there; 'ham4db hosts' lists the hosts that have.",
             { IsManager: true } => $"{name} is a manager.",
-            { Product: "opengauss" } =>
-                $"{name} runs openGauss, which must be set up manually. Its cluster is monitored as soon as its hosts have joined.",
-            _ when options.Stored.ClusterOf(name) is { } other && other.Name != cluster =>
+            { Product: "opengauss" } when plan.Action != SetupAction.Protect =>
+                $"{name} runs openGauss, whose replication must be set up manually. Then run 'ham4db protect'.",
+            _ when options.Stored.ClusterOf(name) is { } other && other.Name != plan.Name =>
                 $"{name} is in the cluster {other.Name}.",
             _ => null,
         };

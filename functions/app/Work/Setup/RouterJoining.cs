@@ -32,7 +32,7 @@ internal sealed class RouterJoining(
         admission.CheckToken(token, isForManager: false);
         var host = await Admission.CheckNameAsync(wanted.Host, wanted.AdminPort, new AllowList([]), cancellationToken);
         var settings = await enrollment.ReadSharedAsync(cancellationToken);
-        if (settings.FindCluster(name) is not { Accounts: not null } cluster)
+        if (settings.FindCluster(name) is not { } cluster || cluster is { Accounts: null, DataLoss: null })
         {
             throw OperationException.NotFound(
                 $"No cluster {AgentFailures.Clean(name)} was made by 'ham4db create' or 'ham4db protect'."

@@ -393,15 +393,25 @@ internal sealed partial class SetupPlanner(
             plan.Add(SetupTaskKind.Configure, $"{action} {host}: {HostSurvey.Changes(answers[host])}.", host);
         }
 
-        await PlanAccountsAsync(plan, primary, answers[primary], cancellationToken);
-        plan.UpdateAgents(plan.Hosts);
+        // The managers never log in to openGauss, and its standbys choose their own source.
+        var engine = options.Stored.FindHost(primary)!.Key.Engine;
+        if (engine != DatabaseEngine.OpenGauss)
+        {
+            await PlanAccountsAsync(plan, primary, answers[primary], cancellationToken);
+            plan.UpdateAgents(plan.Hosts);
+        }
+
         plan.Add(SetupTaskKind.Discover, $"Monitor the cluster as {plan.Name}.");
-        plan.Add(
-            SetupTaskKind.EnableGtid,
-            options.Stored.FindHost(primary)!.Product == "postgresql"
-                ? "Let at least two standbys stream directly from the primary."
-                : "Let every replica be read-only and use GTIDs, and at least two replicate directly from the primary."
-        );
+        if (engine != DatabaseEngine.OpenGauss)
+        {
+            plan.Add(
+                SetupTaskKind.EnableGtid,
+                engine == DatabaseEngine.PostgreSql
+                    ? "Let at least two standbys stream directly from the primary."
+                    : "Let every replica be read-only and use GTIDs, and at least two replicate directly from the primary."
+            );
+        }
+
         if (plan.DropsOtherAccounts)
         {
             plan.Add(SetupTaskKind.DropAccounts, "Disable the accounts whose passwords the managers had lost.");

@@ -86,17 +86,28 @@ seek() (
     [ -f "$_n/node.env" ] || continue
     . "$_n/node.env"
     [ ! "$_n" -ef "$1" ] && [ "$_wanted$cascade" != standby1 ] || continue
-    [ "$_mode" = polling_connection ] || [ "$_only" = "$host $port" ] || continue
+    [ "$_mode" = polling_connection ] || [ "$_only" = "$host $ha_port" ] || continue
     _hosts=$_hosts,$host _ports=$_ports,$port
   done
   . "$1/node.env"
-  [ -z "$_hosts" ] || _info="host=${_hosts#,} port=${_ports#,} target_session_attrs=$_wanted user=$replication_user password=$replication_password application_name=$name connect_timeout=2"
+  [ -z "$_hosts" ] || _info="host=${_hosts#,} port=${_ports#,} target_session_attrs=$_wanted user=$link_user password=$replication_password application_name=$name connect_timeout=2"
   # Appended, so that the file keeps its owner; the last one counts.
   echo "primary_conninfo = '$_info'" >>"$1/data/postgresql.auto.conf"
   ! alive "$1" || kill -HUP "$pid"
 )
 
+# key FILE: the repl_uuid that these settings ask for; nothing where they check none
+key() {
+  sed -E 's/^opengauss\.//' "$1" | awk -F"'" '/^repl_auth_mode/ { mode = $2 } /^repl_uuid/ { key = $2 } END { if (mode == "uuid") print key }'
+}
+
+# admits FOLDER KEY
+admits() {
+  _key=$(key "$1/translated.conf")
+  [ -z "$_key" ] || [ "$_key" = "$2" ]
+}
+
 # shed FOLDER: a primary serves no cascade standby, so these look for another standby
 shed() {
-  q "$1" "SELECT pg_terminate_backend(pid) FROM pg_stat_replication JOIN opengauss.nodes ON name = application_name WHERE cascade" >/dev/null
+  q "$1" "SELECT pg_terminate_backend(pid) FROM pg_catalog.pg_stat_replication JOIN opengauss.nodes ON name = application_name WHERE cascade" >/dev/null
 }

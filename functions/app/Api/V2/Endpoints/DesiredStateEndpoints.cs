@@ -100,18 +100,21 @@ internal sealed class DesiredStateEndpoints(
 
     private string? WhyNot(ClusterTopology topology, InstanceSnapshot primary, DesiredStateBody body)
     {
-        var setsDurability = body.Acknowledgers is not null || body.WhenTooFew == ShortfallPolicy.Degrade;
+        // Under elections, degrading ends them, and the agents apply a new count.
+        var isElected = topology.Primary is { IsUnderElections: true };
+        var degrades = !isElected && body.WhenTooFew == ShortfallPolicy.Degrade;
+        var changesCount = !isElected && body.Acknowledgers is { } count && count != primary.SemiSync.CountRequired();
         var isRequired = Policies.DataLossOf(options, topology) == DataLossPolicy.Require;
         return body switch
         {
-            _ when setsDurability && primary.Key.Engine == DatabaseEngine.OpenGauss =>
+            _ when (degrades || changesCount) && primary.Key.Engine == DatabaseEngine.OpenGauss =>
                 "Ham4Db does not change the settings of openGauss.",
             { Acknowledgers: not null } when ObserveOnly.Explain(options, topology) is { } reason => reason,
             { Acknowledgers: > 0 } when !primary.SemiSync.IsAvailable =>
                 $"{primary.Key} has no semi-synchronous plugin loaded.",
             { Acknowledgers: > 1 } when primary.Flavor == ServerFlavor.MariaDb =>
                 "MariaDB waits for at most one replica.",
-            { WhenTooFew: ShortfallPolicy.Degrade } when isRequired =>
+            _ when degrades && isRequired =>
                 "DataLossPolicy is require, so the cluster cannot degrade to asynchronous replication.",
             _ => null,
         };

@@ -19,6 +19,9 @@ public sealed class AgentVoters(AgentDirectory agents, AgentClient client, TimeP
 
     // An agent kills a server that needs more than 3 s. The others can elect without it, so clients need not wait longer.
     private static readonly TimeSpan SealPatience = TimeSpan.FromSeconds(3.5);
+
+    // openGauss needs twice as long, and a candidate cannot fetch the checkpoint of a primary that is still stopping.
+    private static readonly TimeSpan OpenGaussSealPatience = TimeSpan.FromSeconds(6.5);
     private static readonly TimeSpan SilentPatience = TimeSpan.FromMilliseconds(20);
 
     private readonly ConcurrentDictionary<string, Task<Report?>> _looks = new(StringComparer.Ordinal);
@@ -44,7 +47,9 @@ public sealed class AgentVoters(AgentDirectory agents, AgentClient client, TimeP
                 VoteKind.Promise or VoteKind.Assign => AwaitAsync(
                     member.Name,
                     SendAsync(member, engine, link, request),
-                    IsOverdue(member.Name) ? SilentPatience : SealPatience
+                    IsOverdue(member.Name) ? SilentPatience
+                        : engine == DatabaseEngine.OpenGauss ? OpenGaussSealPatience
+                        : SealPatience
                 ),
                 _ => SendAsync(member, engine, link, request),
             }

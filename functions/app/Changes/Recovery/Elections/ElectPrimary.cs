@@ -111,6 +111,7 @@ public sealed class ElectPrimary(
             isDue
             && !request.HasTermEnded
             && !request.ReplacesLiving
+            && seen.Of(newest.Primary) is not { Log: not null, Activity: Activity.None }
             && await RespondsAsync(request, cancellationToken)
         )
         {

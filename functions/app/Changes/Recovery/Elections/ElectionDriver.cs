@@ -6,8 +6,10 @@ using Ham4Db.Election.Managers;
 namespace Ham4Db.Functions.Changes;
 
 /// <summary>Runs the passes of each cluster's elections, one at a time in this process. It never uses the store.</summary>
-public sealed class ElectionDriver(AgentVoters voters, ReplicationCredentialSource credentials)
+public sealed class ElectionDriver(AgentVoters voters, ReplicationCredentialSource credentials, Random random)
 {
+    private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(1);
+
     private readonly ConcurrentDictionary<string, Lane> _lanes = new(StringComparer.Ordinal);
 
     /// <summary>Whether a recovery in this process repeats the cluster's passes.</summary>
@@ -40,7 +42,16 @@ public sealed class ElectionDriver(AgentVoters voters, ReplicationCredentialSour
         try
         {
             var pass = CreatePass(topology);
-            var decision = await pass.RunAsync(intent);
+            var decision = await pass.RunAsync(intent with { Backoff = lane.Backoff });
+
+            // The first retry has no backoff, because its manager has usually just died.
+            var unplanned = pass.Seen.HighestTerm - (pass.Seen.Records is [.., var newest] ? newest.Term : 0);
+            if (lane.SeenTerm != pass.Seen.HighestTerm)
+            {
+                lane.SeenTerm = pass.Seen.HighestTerm;
+                lane.Backoff = unplanned > 1 ? LongestBackoff * random.NextDouble() : TimeSpan.Zero;
+            }
+
             if (decision is Finish { Record: var record } && !record.IsRenewal() && record.Term > pass.Seen.HighestTerm)
             {
                 lane.Elected = record.Term;
@@ -99,5 +110,9 @@ public sealed class ElectionDriver(AgentVoters voters, ReplicationCredentialSour
         public SemaphoreSlim Turn { get; } = new(1, 1);
 
         public long Elected { get; set; } = -1;
+
+        public long SeenTerm { get; set; }
+
+        public TimeSpan Backoff { get; set; }
     }
 }

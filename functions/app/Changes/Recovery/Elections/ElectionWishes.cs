@@ -38,9 +38,16 @@ internal static class ElectionWishes
 
     /// <summary>The intent that changes nothing, and asks every known member.</summary>
     public static Intent Of(ClusterState state, ClusterTopology topology) =>
-        new(RulesOf(state, topology, state.FindSite(state.Term!.Key)))
+        new(RulesOf(state, topology, state.FindSite(state.Term!.Key))) { First = state.Term.Election?.ReadFirst() };
+
+    /// <summary>
+    /// Adds what a running copy of the primary needs. That is true for one pass only: a recovery, which repeats its
+    /// intent, would end one term after another.
+    /// </summary>
+    public static Intent WithCopy(Intent intent, ClusterState state, ClusterTopology topology) =>
+        intent with
         {
-            First = state.Term.Election?.ReadFirst(),
+            HasWaitingCommit = topology.Members.GetValueOrDefault(state.Term!.Key)?.CommitWait > TimeSpan.Zero,
             CopiesPrimary =
                 state.Term.Key.Engine == DatabaseEngine.MySql
                 && state.Rebuilds.Any(rebuild =>
@@ -145,10 +152,15 @@ internal static class ElectionWishes
     {
         var record = seen.Records is [.., var newest] ? newest : null;
         var absent = (record?.Rules ?? rules).Voters().Where(name => !seen.Runs(name));
-        var awaited = string.Join(", ", wait.Awaited.Union(absent));
+        var awaited = string.Join(", ", wait.Awaited.Where(name => !seen.Runs(name)).Union(absent));
+        var forgetful = string.Join(", ", wait.Awaited.Where(seen.Runs));
         var force = $"To proceed anyway, run 'ham4db recover {record?.Primary}'.";
         return wait.Obstacle switch
         {
+            Obstacle.NoMajority when forgetful.Length > 0 =>
+                $"The agents of {forgetful} have lost their state, so their votes do not count.{Waiting()} {force}",
+            Obstacle.CommitsMayBeMissing when awaited.Length == 0 =>
+                $"Every server has lost commits that it had acknowledged, as after a restore. {force}",
             Obstacle.NoMajority =>
                 $"Too few agents respond to elect a primary. Ham4Db is waiting for {awaited}. {force}",
             Obstacle.CommitsMayBeMissing =>
@@ -161,6 +173,8 @@ internal static class ElectionWishes
             _ =>
                 "No primary can be elected, because the agents' records do not fit the servers' logs. Run 'ham4db pause', and then 'ham4db resume --from'.",
         };
+
+        string Waiting() => awaited.Length > 0 ? $" Ham4Db is waiting for {awaited}." : "";
     }
 
     private static bool IsBarred(ClusterMember member, ClusterMember? old, RecoveryPolicy policy)

@@ -6,6 +6,8 @@ namespace Ham4Db.Functions.Fleet;
 /// <summary>Recoveries, running and ended.</summary>
 public sealed class RecoveryRepository(ITableStore store, StepRepository steps)
 {
+    private static readonly TimeSpan LongestOverlap = TimeSpan.FromHours(1);
+
     private readonly TypedTable<RecoveryRecord> _recoveries = new(store, FleetTables.Recoveries);
 
     /// <summary>Writes a recovery; for <see cref="ClusterEntity"/> alone.</summary>
@@ -30,6 +32,19 @@ public sealed class RecoveryRepository(ITableStore store, StepRepository steps)
     /// <summary>The record of a recovery by the time of its start; null when there is none.</summary>
     public Task<RecoveryRecord?> FindAsync(string uid, DateTimeOffset startedAt, CancellationToken cancellationToken) =>
         _recoveries.FindAsync(FleetTables.Falling(startedAt, uid), cancellationToken);
+
+    /// <summary>Ends the open recoveries that a later one of their cluster has replaced, as a merge of stores leaves them.</summary>
+    public async Task EndReplacedAsync(RecoveryRecord later, CancellationToken cancellationToken)
+    {
+        var replaced = await ListAsync(later.StartedAt - LongestOverlap, later.StartedAt, cancellationToken)
+            .Where(one => one.ClusterId == later.ClusterId && one.Uid != later.Uid && one.EndedAt is null)
+            .ToListAsync(cancellationToken);
+        foreach (var open in replaced)
+        {
+            await steps.EndInterruptedAsync(open.Uid, later.StartedAt, cancellationToken);
+            await SaveAsync(open.Abandon(later.StartedAt), cancellationToken);
+        }
+    }
 
     /// <summary>Removes recoveries that have ended, with their steps.</summary>
     /// <param name="before">Those that somebody has acknowledged go when they were opened before this time.</param>

@@ -16,6 +16,8 @@ public sealed class OrphanedWork(
 {
     private static readonly TimeSpan TimeToDiscover = TimeSpan.FromSeconds(15);
 
+    private string? _checkedUid;
+
     /// <summary>Goes on with them, or closes them.</summary>
     public async Task ResumeAsync(
         ClusterRecord record,
@@ -27,6 +29,7 @@ public sealed class OrphanedWork(
         await GoOnAsync(record, topology, client, cancellationToken);
         await CloseOrphanedRecoveryAsync(client, cancellationToken);
         await ReturnRoleAsync(topology, client, cancellationToken);
+        await EndReplacedRecoveriesAsync(cancellationToken);
     }
 
     // What a manager had begun that is gone would keep the cluster from everything else. A recovery is gone on with from where it stood; who asked for an operation can ask again.
@@ -84,6 +87,24 @@ public sealed class OrphanedWork(
             return;
         }
         await cluster.SignalAsync(client, ClusterOperations.AbandonRecovery, active.Uid, cancellationToken);
+    }
+
+    // A manager without the store can open a recovery without knowing of one whose manager has died.
+    private async Task EndReplacedRecoveriesAsync(CancellationToken cancellationToken)
+    {
+        if (store.DetachedSince is not null)
+        {
+            _checkedUid = null;
+        }
+        else if (
+            cluster.State is { ActiveRecovery: null, LastRecovery: { } last }
+            && last.Uid != _checkedUid
+            && !store.IsPrivate
+        )
+        {
+            await store.Recoveries.EndReplacedAsync(last, cancellationToken);
+            _checkedUid = last.Uid;
+        }
     }
 
     /// <summary>Whether the primary that an abandoned recovery demoted provably has no successor.</summary>

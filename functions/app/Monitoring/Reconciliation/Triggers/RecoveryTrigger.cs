@@ -49,7 +49,7 @@ public sealed class RecoveryTrigger(
         var requests = AutoRecoveryPolicy
             .Automatic(record.Findings, options, record.Name, record.Alias)
             .Where(c =>
-                (c.Kind.ReplacesSource() || !cluster.State.HoldsElections())
+                (!cluster.State.HoldsElections() || (c.Kind.ReplacesSource() && HasOpenPrimary(topology)))
                 && !IsSettledByDemotion(c.Kind, c.Finding, cluster.State)
                 && !IsCandidateInDoubt(c.Kind, c.Finding, cluster.State)
                 && !IsOwnDoing(c.Finding, topology, cluster.State)
@@ -89,6 +89,10 @@ public sealed class RecoveryTrigger(
             Log.Recovering(logger, request.Primary, cluster.Id);
         }
     }
+
+    // During an election the agents move the replicas, so a manager's view of who follows whom is about to be outdated.
+    private static bool HasOpenPrimary(ClusterTopology topology) =>
+        topology.Primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false };
 
     // A demoted server may have a successor, unless its failover gave way to it and then found its data stale.
     private static bool IsSettledByDemotion(RecoveryKind kind, Finding finding, ClusterState state) =>

@@ -20,13 +20,15 @@ internal static class ProxySqlPlan
     /// <param name="readers">Instances that replicate.</param>
     /// <param name="banned">Instances that must get no traffic: primaries that lost their role and have not rejoined.</param>
     /// <param name="unfit">Instances that fail the replica check. Their rows keep their settings.</param>
+    /// <param name="renamed">Instances that ProxySQL knows by another name than the manager. Only a row remembers that name.</param>
     public static IReadOnlyList<string> Make(
         ProxySqlAdmin admin,
         IReadOnlyCollection<ProxySqlServer> present,
         InstanceKey primary,
         IReadOnlyList<InstanceKey> readers,
         IReadOnlyList<InstanceKey> banned,
-        IReadOnlyList<InstanceKey>? unfit = null
+        IReadOnlyList<InstanceKey>? unfit = null,
+        IReadOnlyList<InstanceKey>? renamed = null
     )
     {
         var (writer, reader) = (admin.WriterHostgroup, admin.ReaderHostgroup);
@@ -72,11 +74,24 @@ internal static class ProxySqlPlan
             ?? present.FirstOrDefault(server => server.Hostgroup == writer);
         var inherited = Inherit(sibling, present.Where(server => server.Hostgroup == reader));
         statements.AddRange(missing.Select(key => Insert(reader, key, inherited)));
+        var parked = (renamed ?? [])
+            .Where(key => key != primary && (banned.Contains(key) || (Has(writer, key) && !readers.Contains(key))))
+            .ToList();
         statements.AddRange(
-            banned.Where(key => Has(reader, key)).Select(key => Delete(new ProxySqlServer(reader, key.Host, key.Port)))
+            banned
+                .Except(parked)
+                .Where(key => Has(reader, key))
+                .Select(key => Delete(new ProxySqlServer(reader, key.Host, key.Port)))
+        );
+        statements.AddRange(
+            parked
+                .Where(key => !present.Any(server => server.Is(reader, key) && server.IsOffline))
+                .SelectMany(key =>
+                    (string[])[Insert(reader, key, inherited), Suspend(Row(new(reader, key.Host, key.Port)))]
+                )
         );
         var replicas = present
-            .Where(server => server.Hostgroup == reader && !IsAmong(server, [primary, .. banned]))
+            .Where(server => server.Hostgroup == reader && !IsAmong(server, [primary, .. banned, .. parked]))
             .ToList();
         var leaving = replicas.FindAll(server => !server.IsOffline && IsAmong(server, unfit ?? []));
         var returning = replicas.FindAll(server =>

@@ -117,7 +117,8 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, int listedNodes, MySq
             Spell(target.Primary),
             [.. readers.Select(Spell)],
             [.. target.Demoted.Select(Spell)],
-            [.. Readers(false).Select(Spell), .. departed]
+            [.. Readers(false).Select(Spell), .. departed],
+            [.. _spellings.Where(spelling => spelling.Key != spelling.Value).Select(spelling => spelling.Value)]
         );
         if (statements.Count > 0)
         {

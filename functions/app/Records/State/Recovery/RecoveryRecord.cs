@@ -102,6 +102,15 @@ public sealed record RecoveryRecord : StoredRecord
     /// <summary>It was left open, and ended by the recovery that followed it.</summary>
     public bool IsAbandoned => Errors.Contains(Abandoned);
 
+    /// <summary>The record of a recovery that no manager continues.</summary>
+    public RecoveryRecord Abandon(DateTimeOffset at) =>
+        this with
+        {
+            EndedAt = at,
+            Status = RecoveryStatus.Failed,
+            Errors = [Abandoned],
+        };
+
     /// <summary>Part of the error of a recovery that did not get the locks.</summary>
     internal const string Rival = ": another manager is changing the primary of ";
 
