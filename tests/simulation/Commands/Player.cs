@@ -21,7 +21,8 @@ internal sealed class Player : IDisposable
     {
         var usedBefore = _worker?.TotalProcessorTime ?? TimeSpan.Zero;
         var worker = _worker ??= StartWorker();
-        using var watchdog = new Timer(_ => worker.Kill(), state: null, RoundLimit, Timeout.InfiniteTimeSpan);
+        var usedAtCheck = usedBefore;
+        using var watchdog = new Timer(_ => KillIfStuck(), state: null, RoundLimit, RoundLimit);
         worker.StandardInput.WriteLine(JsonSerializer.Serialize(request, Scenario.Json));
         if (worker.StandardOutput.ReadLine() is { } line)
         {
@@ -31,6 +32,18 @@ internal sealed class Player : IDisposable
 
         Dispose();
         return RoundResult.Of(request.Scenario, [new(ViolationKind.Simulator, "The worker has crashed or hung.")]);
+
+        // On a busy machine a round may take any time, so only the processor time counts.
+        void KillIfStuck()
+        {
+            var used = worker.HasExited ? usedAtCheck : worker.TotalProcessorTime;
+            if (used == usedAtCheck || used - usedBefore > RoundLimit)
+            {
+                worker.Kill();
+            }
+
+            usedAtCheck = used;
+        }
     }
 
     public void Dispose()
