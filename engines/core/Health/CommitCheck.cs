@@ -10,7 +10,7 @@ public static class CommitCheck
     private static readonly TimeSpan RelinkTime = TimeSpan.FromSeconds(2);
 
     /// <summary>Whether a commit has been waiting for seconds, whatever the settings and counts suggest.</summary>
-    internal static bool IsStuck(ClusterMember primary) =>
+    public static bool IsStuck(ClusterMember primary) =>
         primary.Snapshot.SemiSync.SourceActive && primary.CommitWait >= LongestWait;
 
     /// <summary>Whether a shortfall may be only the moment in which the replicas change to the links of a new term.</summary>

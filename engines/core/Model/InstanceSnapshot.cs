@@ -84,7 +84,7 @@ public sealed record InstanceSnapshot
     /// <summary>What its binary logs no longer hold.</summary>
     public string PurgedGtidSet { get; init; } = "";
 
-    /// <summary>The scheduled events of a MySQL or MariaDB primary; null if it has none.</summary>
+    /// <summary>The scheduled events that a MySQL or MariaDB server had when it last was a primary; null for none.</summary>
     public IReadOnlyList<KnownEvent>? ScheduledEvents { get; init; }
 
     /// <summary>Pseudo-GTID entries are written in its cluster: DetectPseudoGTIDQuery says so, or we write them ourselves.</summary>

@@ -17,8 +17,54 @@ public sealed record KnownEvent(string Id, string Altered, bool? IsEnabled)
         && decimal.TryParse(other, CultureInfo.InvariantCulture, out var second)
         && first <= second;
 
-    /// <summary>Keeps the earlier state of the events that a fence has disabled since.</summary>
-    public static IReadOnlyList<KnownEvent>? Merge(IReadOnlyList<KnownEvent>? earlier, IReadOnlyList<KnownEvent>? seen)
+    /// <summary>The states that the members know, those of the latest versions first.</summary>
+    public static IReadOnlyList<KnownEvent> Collect(IEnumerable<InstanceSnapshot> members) =>
+        [
+            .. members
+                .OrderByDescending(member => member.SeenAt)
+                .SelectMany(member => member.ScheduledEvents ?? [])
+                .Where(known => known.IsEnabled is not null)
+                .OrderByDescending(known =>
+                    decimal.TryParse(known.Altered, CultureInfo.InvariantCulture, out var version) ? version : 0
+                ),
+        ];
+
+    /// <summary>Whether a primary has an event disabled that was enabled where it last ran.</summary>
+    public static bool AreAnyPaused(InstanceSnapshot primary, IEnumerable<InstanceSnapshot> members)
+    {
+        if (primary.ScheduledEvents is not { } events || events.All(own => own is { IsEnabled: not null, IsPaused: false }))
+        {
+            return false;
+        }
+
+        var known = Collect(members).ToLookup(one => one.Id);
+        return events.Any(own => own.IsPaused || (own.IsEnabled is null && WasEnabled(own)));
+
+        bool WasEnabled(KnownEvent own) =>
+            known[own.Id].FirstOrDefault() is { IsEnabled: true } last && IsNoNewer(own.Altered, last.Altered);
+    }
+
+    /// <summary>The events of a server after a probe.</summary>
+    /// <remarks>A former primary keeps its list, because its successor may fail before it has enabled them.</remarks>
+    public static IReadOnlyList<KnownEvent>? After(InstanceSnapshot before, InstanceSnapshot seen)
+    {
+        if (seen is { IsReplica: true, ScheduledEvents: null })
+        {
+            return before.ScheduledEvents?.Any(known => known.IsPaused) == true
+                ? [.. before.ScheduledEvents.Select(known => known with { IsPaused = false })]
+                : before.ScheduledEvents;
+        }
+
+        // A replica has received the later versions that other primaries made.
+        var earlier = before.IsReplica ? before.ScheduledEvents?.Where(IsCurrent).ToList() : before.ScheduledEvents;
+        return Merge(earlier, seen.ScheduledEvents);
+
+        bool IsCurrent(KnownEvent known) =>
+            seen.ScheduledEvents?.Any(now => now.Id == known.Id && IsNoNewer(now.Altered, known.Altered)) == true;
+    }
+
+    // The events that a fence has disabled since keep their earlier state.
+    private static IReadOnlyList<KnownEvent>? Merge(IReadOnlyList<KnownEvent>? earlier, IReadOnlyList<KnownEvent>? seen)
     {
         if (earlier is null || seen is null)
         {

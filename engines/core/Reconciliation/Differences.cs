@@ -97,7 +97,7 @@ public static class Differences
             differences.Add(new(primary.Key, DifferenceKind.BlockedCopy, description));
         }
 
-        if (HasPausedEvents(primary))
+        if (HasPausedEvents(topology, primary))
         {
             differences.Add(
                 new(primary.Key, DifferenceKind.PausedEvents, $"Scheduled events on {primary.Key} are still disabled.")
@@ -118,13 +118,9 @@ public static class Differences
     }
 
     // Enabling an event is a commit, so it waits until a replica acknowledges.
-    private static bool HasPausedEvents(ClusterMember primary) =>
-        primary
-            is {
-                HoldsProtectedTerm: true,
-                Snapshot: { IsReadOnly: false, SemiSync.ConnectedReplicas: > 0, ScheduledEvents: { } events }
-            }
-        && events.Any(known => known.IsPaused);
+    private static bool HasPausedEvents(ClusterTopology topology, ClusterMember primary) =>
+        primary is { HoldsProtectedTerm: true, Snapshot: { IsReadOnly: false, SemiSync.ConnectedReplicas: > 0 } }
+        && KnownEvent.AreAnyPaused(primary.Snapshot, topology.Members.Values.Select(member => member.Snapshot));
 
     // The clone plugin and mariadb-backup both wait for the commits that have begun.
     private static bool BlocksItsCopy(ClusterTopology topology, ClusterMember primary) =>

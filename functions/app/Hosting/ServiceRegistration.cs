@@ -144,6 +144,7 @@ public static class ServiceRegistration
         services.AddSingleton<PrimarySuspicions>();
         services.AddSingleton<Leadership>();
         services.TryAddSingleton<PortCheck>();
+        services.AddSingleton<KnownManagers>();
         services.AddSingleton<AlertPrecedence>();
         services.AddHostedService<ManagerExitWatch>();
         services.AddSingleton<RecoveryTimeline>();

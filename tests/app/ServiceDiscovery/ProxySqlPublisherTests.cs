@@ -148,6 +148,26 @@ public sealed class ProxySqlPublisherTests
     }
 
     [Fact]
+    public async Task A_route_that_another_manager_loaded_and_did_not_save_is_saved()
+    {
+        await using var proxy = new ProxySqlAdminServer();
+        await using var host = await HostAsync(proxy.Key);
+        await AddAsync(host);
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+        proxy.Answer("UPDATE disk_mysql_servers SET hostname = '127.0.0.9' WHERE hostgroup_id = 10");
+        var id = (await host.Store.Routes.ListAsync(ApiHost.Cancellation))[0].ClusterId;
+
+        await host.Store.Routes.UpdateAsync(
+            id,
+            route => route with { Revision = route.Revision + 1 },
+            ApiHost.Cancellation
+        );
+        _ = (await host.GetAsync("/api/submit-masters-to-kv-stores/")).Ok;
+
+        Assert.Equal("10:127.0.0.1 20:127.0.0.2 20:127.0.0.3", proxy.Disk);
+    }
+
+    [Fact]
     public async Task A_cluster_that_takes_the_alias_of_another_does_not_get_its_hostgroups()
     {
         await using var proxy = new ProxySqlAdminServer();

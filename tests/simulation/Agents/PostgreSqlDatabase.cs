@@ -1,6 +1,7 @@
 extern alias Agent;
 
 using Agent::Ham4Db.Agent.Configuration;
+using Agent::Ham4Db.Agent.Elections;
 using Agent::Ham4Db.Agent.Instances;
 using Agent::Ham4Db.Agent.Protocol;
 using Ham4Db.Simulator.Engines;
@@ -18,6 +19,7 @@ internal sealed class PostgreSqlDatabase(PostgreSqlServer server, AgentOptions o
     private static readonly TimeSpan StreamTimeout = TimeSpan.FromSeconds(60);
 
     private readonly PostgreSqlServer _server = server;
+    private readonly string _stateFolder = options.StateFolder;
 
     public override bool CanDemote => true;
 
@@ -284,6 +286,13 @@ internal sealed class PostgreSqlDatabase(PostgreSqlServer server, AgentOptions o
         _server.SetSource(source, isStopped: false);
         progress.FolderIsWhole();
         await StartAsync(cancellationToken);
+
+        // An elected cluster's member starts inert, and its agent links it afterward.
+        if (new VoterFile(new(_stateFolder)).IsEnrolled)
+        {
+            return;
+        }
+
         await UntilAsync(() => _server.Receiver.IsConnected || !IsUp, StreamTimeout, cancellationToken);
         if (!_server.Receiver.IsConnected)
         {

@@ -48,9 +48,7 @@ internal static class BinlogSnapshot
                 .. server.Senders.Links.Select(link => link.Replica).OrderBy(one => one.Number).Select(Client),
             ],
             SemiSync = SemiSync(server),
-            ScheduledEvents = server.SourceHost is null
-                ? [new("job", "1", IsEnabled: true) { IsPaused = !server.RunsEvents }]
-                : null,
+            ScheduledEvents = server.SourceHost is null ? [new("job", "1", server.RunsEvents ? true : null)] : null,
             Risks = server.Setup.SkipsSync
                 ? [new("sync_binlog", "0", "A power failure can lose commits.", "sync_binlog=1")]
                 : [],

@@ -38,8 +38,13 @@ internal sealed class PatienceRule(Truth truth)
         _wasUnavailable =
             !primary.IsResponsive
             || primary.IsOutOfSpace
+            || IsClosedWithoutAgent(primary)
             || truth.Site.Managers.Exists(manager => IsCutOff(manager.Host, primary));
     }
+
+    // A member of an elected cluster starts read-only, and only its agent can change that.
+    private bool IsClosedWithoutAgent(Server primary) =>
+        truth.Setup.IsProtected && !primary.AcceptsWrites && truth.AgentOf(primary) is not { Listening.IsRunning: true };
 
     private bool IsCutOff(Host manager, Server primary) =>
         !truth.World.Network.Connects(manager, primary.Host) || manager.IsUnreliable || primary.Host.IsUnreliable;

@@ -161,7 +161,7 @@ public sealed class TopologyReader(
                 Snapshot = snapshot with
                 {
                     UsesPseudoGtid = snapshot.UsesPseudoGtid || member.Snapshot.UsesPseudoGtid,
-                    ScheduledEvents = KnownEvent.Merge(member.Snapshot.ScheduledEvents, snapshot.ScheduledEvents),
+                    ScheduledEvents = KnownEvent.After(member.Snapshot, snapshot),
                     ServerNumber = OwnNumber(member.Snapshot, snapshot),
                     Replicas =
                         IsFencedPrimary(member.Snapshot, snapshot)

@@ -8,7 +8,8 @@ namespace Ham4Db.Functions.Fleet;
 /// </summary>
 public sealed class AlertPrecedence(
     FleetStore store,
-    ManagerHeartbeats managers,
+    KnownManagers known,
+    ThisManager self,
     ShardLeaseMonitor leases,
     PortCheck ports,
     BackgroundTasks background,
@@ -32,10 +33,9 @@ public sealed class AlertPrecedence(
             return false;
         }
 
-        var owner = leases.FindOwnerWithStore(clusterId);
-        var ahead = managers
-            .WorkingWithStore.OrderByDescending(manager => manager.Name == owner)
-            .TakeWhile(manager => manager.Name != managers.Name)
+        var ahead = known
+            .All.OrderByDescending(manager => manager.Shards.Any(shard => new Shard(shard, leases.Count).Has(clusterId)))
+            .TakeWhile(manager => manager.Address != self.Address)
             .ToList();
         foreach (var manager in ahead.Where(manager => !IsWithin(_askedAt, manager, AskEvery)))
         {
@@ -46,7 +46,7 @@ public sealed class AlertPrecedence(
         return ahead.Exists(manager => IsWithin(_respondedAt, manager, Silence));
     }
 
-    private async Task AskAsync(ManagerRecord manager)
+    private async Task AskAsync(KnownManager manager)
     {
         if (await ports.RespondsAsync(manager.Address))
         {
@@ -54,6 +54,6 @@ public sealed class AlertPrecedence(
         }
     }
 
-    private bool IsWithin(ConcurrentDictionary<string, long> times, ManagerRecord manager, TimeSpan span) =>
+    private bool IsWithin(ConcurrentDictionary<string, long> times, KnownManager manager, TimeSpan span) =>
         times.TryGetValue(manager.Address, out var at) && time.GetElapsedTime(at) < span;
 }

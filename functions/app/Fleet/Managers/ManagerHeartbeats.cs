@@ -14,6 +14,8 @@ public sealed class ManagerHeartbeats(
     OwnCertificates certificates,
     SharedKeys keys,
     DataDiskCheck disk,
+    KnownManagers known,
+    ShardLeaseMonitor leases,
     Ham4DbOptions options,
     TimeProvider time,
     ILogger<ManagerHeartbeats> logger
@@ -81,9 +83,6 @@ public sealed class ManagerHeartbeats(
 
     /// <summary>How many managers lived when this one last read the shared store; null if it never has.</summary>
     public int? CountWithStore { get; private set; }
-
-    /// <summary>The working managers when this one last read the shared store, by name.</summary>
-    public IReadOnlyList<ManagerRecord> WorkingWithStore { get; private set; } = [];
 
     /// <summary>The managers that have fallen silent without stopping, and that no other one has replaced.</summary>
     public IReadOnlyList<ManagerRecord> Missing
@@ -247,12 +246,10 @@ public sealed class ManagerHeartbeats(
             {
                 var living = Living;
                 CountWithStore = CountWithoutPredecessors(living);
-                WorkingWithStore =
-                [
-                    .. living.Where(manager =>
-                        !manager.IsDiskFull && (manager.Name == Name || manager.Address != self.Address)
-                    ),
-                ];
+                var working = living.Where(manager =>
+                    !manager.IsDiskFull && (manager.Name == Name || manager.Address != self.Address)
+                );
+                known.Keep([.. working.Select(one => new KnownManager(one.Address, leases.FindShardsWithStore(one.Name)))]);
             }
 
             suspicions.BeginChecking(Living.Where(manager => manager.Name != Name), cancellationToken);

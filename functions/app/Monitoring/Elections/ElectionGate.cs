@@ -1,4 +1,5 @@
 using Ham4Db.Core.Analysis;
+using Ham4Db.Core.Health;
 using Ham4Db.Core.Planning;
 using Ham4Db.Core.Sites;
 using Ham4Db.Election;
@@ -22,6 +23,8 @@ public sealed class ElectionGate(
 {
     private static readonly GlobalSwitch NotRead = new(AreRecoveriesDisabled: false, "", default);
 
+    private (long Term, long Since)? _closed;
+
     /// <summary>The global switch as it was last read, because an election must not wait for the store.</summary>
     public GlobalSwitch Global { get; set; } = NotRead;
 
@@ -30,9 +33,10 @@ public sealed class ElectionGate(
 
     /// <summary>Judges the primary of the agents' newest record on the latest probes.</summary>
     /// <returns>Why a primary that has failed still keeps its role; null otherwise.</returns>
-    public BlockedRecovery? Judge(TermRecord? newest, ClusterTopology topology, IReadOnlyList<Finding> findings)
+    public BlockedRecovery? Judge(Survey seen, ClusterTopology topology, IReadOnlyList<Finding> findings)
     {
         Failure = null;
+        var newest = seen.Records is [.., var last] ? last : null;
         var key = newest is null ? default : AgentVoters.KeyOf(newest.Primary, ElectionDriver.EngineOf(topology));
         if (
             newest is null
@@ -40,6 +44,13 @@ public sealed class ElectionGate(
             || !cluster.Instances.TryGetValue(key, out var probed)
         )
         {
+            return null;
+        }
+
+        NoteClosed(newest, primary, hasAgent: seen.Of(newest.Primary) is not null);
+        if (primary.IsLastCheckValid)
+        {
+            Failure = FindClosed(newest, topology);
             return null;
         }
 
@@ -53,7 +64,7 @@ public sealed class ElectionGate(
         var isHeard = topology
             .LocalReplicasOf(key)
             .Any(replica => replica is { IsLastCheckValid: true, Snapshot.Replication.IsConnected: true });
-        if (primary.IsLastCheckValid || !(request.ReplacesStuck() || (request.Outage is not null && !isHeard)))
+        if (!request.ReplacesStuck() && (request.Outage is null || isHeard))
         {
             return null;
         }
@@ -130,6 +141,27 @@ public sealed class ElectionGate(
                 Failed = request.Primary,
             }
         );
+
+    private void NoteClosed(TermRecord newest, ClusterMember primary, bool hasAgent)
+    {
+        var commits = primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false } && !CommitCheck.IsStuck(primary);
+        _closed =
+            hasAgent || commits ? null
+            : _closed?.Term == newest.Term ? _closed
+            : (newest.Term, time.GetTimestamp());
+    }
+
+    // Only its agent can open a primary that has restarted or was paused, so a server that responds can have failed too.
+    private RecoveryRequest? FindClosed(TermRecord newest, ClusterTopology topology)
+    {
+        var policy = Policies.ForGate(options, topology, isWithoutStore: false);
+        return _closed is var (_, since) && time.GetElapsedTime(since) >= policy.ToleranceFor(new PrimaryOutage())
+            ? Describe(newest, topology, RecoveryKind.DeadPrimary) with
+            {
+                Code = AnalysisCode.NoWriteablePrimary,
+            }
+            : null;
+    }
 
     private RecoveryRequest Describe(TermRecord newest, ClusterTopology topology, RecoveryKind kind)
     {

@@ -93,7 +93,7 @@ public sealed class ElectionRecords(
         }
 
         var primary = AgentVoters.KeyOf(record.Primary, term.Key.Engine);
-        if (record.Term > known.Number)
+        if (record.Term > known.Number || state.Demoted.Any(demoted => demoted.Key == primary))
         {
             var elected = new ElectedTerm(primary, record.Term, record.MayLoseCommits);
             await CallClusterEntity.CallAsync<bool>(

@@ -54,7 +54,7 @@ public sealed class ElectionWatch(
         CancellationToken cancellationToken
     )
     {
-        if (gate.Judge(_seen.Records is [.., var newest] ? newest : null, topology, findings) is { } block)
+        if (gate.Judge(_seen, topology, findings) is { } block)
         {
             records.Refuse(block, client, cancellationToken);
         }
@@ -141,14 +141,18 @@ public sealed class ElectionWatch(
                     records.Follow(new Keep(_seen.Records[^1], IsOpen: false), _seen, client, cancellationToken);
                 }
 
-                var isStopped = topology.Primary is not { IsLastCheckValid: true, Snapshot.IsReadOnly: false };
                 var isKnown = wait.Obstacle is not (Obstacle.PrimaryMayWork or Obstacle.RecentPromise);
-                NoteWait(isStopped && isKnown ? ElectionWishes.Explain(wait, _seen, intent.Rules) : null);
+                NoteWait(isKnown && !MayCommit(topology) ? ElectionWishes.Explain(wait, _seen, intent.Rules) : null);
                 return wait.Obstacle == Obstacle.RecentPromise;
             default:
                 return isYoung;
         }
     }
+
+    // An openGauss server is seen only through its agent, but its standbys show that it runs.
+    private static bool MayCommit(ClusterTopology topology) =>
+        topology.Primary is { } primary
+        && (primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false } || topology.RunsWithoutAgent(primary));
 
     private Intent Intend(ClusterState state, ClusterTopology topology)
     {

@@ -112,7 +112,11 @@ public sealed class ElectPrimary(
             && !request.HasTermEnded
             && !request.ReplacesLiving
             && seen.Of(newest.Primary) is not { Log: not null, Activity: Activity.None }
-            && await RespondsAsync(request, cancellationToken)
+            && (
+                request.ReplacesClosed()
+                    ? seen.Of(newest.Primary) is not null
+                    : await RespondsAsync(request, cancellationToken)
+            )
         )
         {
             return OutcomeOf(input).With($"{request.Primary} responds again; nothing was changed.");
@@ -307,17 +311,13 @@ public sealed class ElectPrimary(
                 return;
             }
 
-            // Enabling an event is a commit, so a primary that has not opened only has its events marked as paused.
+            // Enabling an event is a commit, which would wait on a primary that has not opened.
             var ping = await engines.For(primary).PingAsync(primary, FailoverTimeouts.Probe, cancellationToken);
-            await using var session = await sessions.OpenAsync(ticket, primary, cancellationToken);
-            await (
-                ping.IsWritable == true
-                    ? fence.ResumeEventsAsync(ticket, session, cancellationToken)
-                    : session.FollowUpAsync(
-                        open => open.SetEventsAsync(enabled: false, cancellationToken),
-                        cancellationToken
-                    )
-            );
+            if (ping.IsWritable == true)
+            {
+                await using var session = await sessions.OpenAsync(ticket, primary, cancellationToken);
+                await fence.ResumeEventsAsync(ticket, session, cancellationToken);
+            }
         }
         catch (Exception exception)
             when (exception is InstanceOperationException or InstanceUnreachableException or RecoveryStoppedException)

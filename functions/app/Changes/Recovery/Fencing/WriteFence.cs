@@ -204,10 +204,7 @@ public sealed class WriteFence(EngineRegistry engines, FleetStore store, Recover
         try
         {
             var members = await store.Members.ListAsync(clusterId, cancellationToken);
-            return
-            [
-                .. members.OrderByDescending(m => m.Snapshot.SeenAt).SelectMany(m => m.Snapshot.ScheduledEvents ?? []),
-            ];
+            return KnownEvent.Collect(members.Select(member => member.Snapshot));
         }
         catch (StoreUnavailableException)
         {

@@ -29,7 +29,14 @@ internal static class ElectionTransitions
     /// <summary>Takes a term that the agents have elected, unless a later one is known.</summary>
     public static ClusterState Follow(ClusterState state, ElectedTerm elected, DateTimeOffset now)
     {
-        if (state.Term is not { Election: { } known } term || elected.Number <= known.Number)
+        if (state.Term is not { Election: { } known } term || elected.Number < known.Number)
+        {
+            return state;
+        }
+
+        // A merge of two managers' decisions can bring back a demotion from an earlier term.
+        state = state with { Demoted = [.. state.Demoted.Where(demoted => demoted.Key != elected.Primary)] };
+        if (elected.Number == known.Number)
         {
             return state;
         }
@@ -50,7 +57,7 @@ internal static class ElectionTransitions
             Desired = state.Desired.AfterPromotion().WithDemoted(term.Key),
             Demoted =
             [
-                .. state.Demoted.Where(demoted => demoted.Key != elected.Primary && demoted.Key != term.Key),
+                .. state.Demoted.Where(demoted => demoted.Key != term.Key),
                 demotion,
             ],
         };

@@ -46,9 +46,9 @@ public sealed class ShardLeaseMonitor(
         }
     }
 
-    /// <summary>The manager that monitored a cluster when this one last read the shared store; null if that is unknown.</summary>
-    public string? FindOwnerWithStore(string clusterId) =>
-        _withStore.FirstOrDefault(lease => new Shard(lease.Shard, Count).Has(clusterId))?.Owner;
+    /// <summary>The shards that a manager had when this one last read the shared store.</summary>
+    public IReadOnlyList<int> FindShardsWithStore(string manager) =>
+        [.. _withStore.Where(lease => lease.Owner == manager).Select(lease => lease.Shard).Order()];
 
     /// <summary>Begins a look, unless one was begun within the last second.</summary>
     public void Look(CancellationToken cancellationToken)

@@ -123,6 +123,9 @@ internal static class ProxySqlPlan
 
     public static IReadOnlyList<string> Release(ProxySqlAdmin admin) => [Resume(Writers(admin)), Load, Save];
 
+    /// <summary>Saves a route that is in force, because a manager may have died between its load and its save.</summary>
+    public static IReadOnlyList<string> Confirm() => [Save];
+
     /// <summary>Finds held writers in either table, because a manager may have died between an update and its load.</summary>
     public static string SelectHeld(ProxySqlAdmin admin) =>
         $"SELECT hostname FROM mysql_servers WHERE {Writers(admin)} AND {IsMarked} UNION SELECT hostname FROM runtime_mysql_servers WHERE {Writers(admin)} AND {IsMarked}";

@@ -14,6 +14,7 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, int listedNodes, MySq
     private readonly Dictionary<InstanceKey, InstanceKey> _spellings = [];
     private List<ProxySqlServer> _present = [];
     private Task<List<Dictionary<string, string>>>? _pings;
+    private bool _hasSaved;
 
     public static async Task<IRouterSession> OpenAsync(
         ProxySqlAdmin admin,
@@ -123,6 +124,7 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, int listedNodes, MySq
         if (statements.Count > 0)
         {
             await RunAsync(statements, cancellationToken);
+            _hasSaved = true;
             await ReadAsync(cancellationToken);
         }
 
@@ -136,6 +138,10 @@ internal sealed class ProxySqlSession(ProxySqlAdmin admin, int listedNodes, MySq
         if (held.Count > 0)
         {
             await RunAsync(ProxySqlPlan.Release(admin), cancellationToken);
+        }
+        else if (!_hasSaved)
+        {
+            await RunAsync(ProxySqlPlan.Confirm(), cancellationToken);
         }
     }
 

@@ -76,6 +76,9 @@ public sealed record RecoveryRequest : StoredRecord
     public bool ReplacesStuck() =>
         this is { Code: AnalysisCode.UnreachablePrimary, Kind: RecoveryKind.DeadPrimary, IgnoreLiveness: false };
 
+    /// <summary>Whether the primary responds, but accepts no writes, and its agent is not there to open it.</summary>
+    public bool ReplacesClosed() => this is { Code: AnalysisCode.NoWriteablePrimary, Kind: RecoveryKind.DeadPrimary };
+
     /// <summary>The command that asks, by orchestrator's name as far as that tells hooks; empty for none.</summary>
     public string Command =>
         this switch
