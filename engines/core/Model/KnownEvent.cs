@@ -32,7 +32,10 @@ public sealed record KnownEvent(string Id, string Altered, bool? IsEnabled)
     /// <summary>Whether a primary has an event disabled that was enabled where it last ran.</summary>
     public static bool AreAnyPaused(InstanceSnapshot primary, IEnumerable<InstanceSnapshot> members)
     {
-        if (primary.ScheduledEvents is not { } events || events.All(own => own is { IsEnabled: not null, IsPaused: false }))
+        if (
+            primary.ScheduledEvents is not { } events
+            || events.All(own => own is { IsEnabled: not null, IsPaused: false })
+        )
         {
             return false;
         }

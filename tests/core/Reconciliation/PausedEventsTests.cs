@@ -34,7 +34,13 @@ public sealed class PausedEventsTests
     {
         KnownEvent job = new("job", "10", IsEnabled: true);
 
-        var kept = KnownEvent.After(Primary(job with { IsPaused = true }), Replica(job) with { ScheduledEvents = null });
+        var kept = KnownEvent.After(
+            Primary(job with { IsPaused = true }),
+            Replica(job) with
+            {
+                ScheduledEvents = null,
+            }
+        );
 
         Assert.Equal([job], kept);
     }

@@ -44,7 +44,9 @@ internal sealed class PatienceRule(Truth truth)
 
     // A member of an elected cluster starts read-only, and only its agent can change that.
     private bool IsClosedWithoutAgent(Server primary) =>
-        truth.Setup.IsProtected && !primary.AcceptsWrites && truth.AgentOf(primary) is not { Listening.IsRunning: true };
+        truth.Setup.IsProtected
+        && !primary.AcceptsWrites
+        && truth.AgentOf(primary) is not { Listening.IsRunning: true };
 
     private bool IsCutOff(Host manager, Server primary) =>
         !truth.World.Network.Connects(manager, primary.Host) || manager.IsUnreliable || primary.Host.IsUnreliable;

@@ -34,7 +34,9 @@ public sealed class AlertPrecedence(
         }
 
         var ahead = known
-            .All.OrderByDescending(manager => manager.Shards.Any(shard => new Shard(shard, leases.Count).Has(clusterId)))
+            .All.OrderByDescending(manager =>
+                manager.Shards.Any(shard => new Shard(shard, leases.Count).Has(clusterId))
+            )
             .TakeWhile(manager => manager.Address != self.Address)
             .ToList();
         foreach (var manager in ahead.Where(manager => !IsWithin(_askedAt, manager, AskEvery)))

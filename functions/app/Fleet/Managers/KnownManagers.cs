@@ -59,8 +59,14 @@ public sealed class KnownManagers(Ham4DbOptions options)
     {
         try
         {
-            var managers = JsonSerializer.Deserialize<List<KnownManager?>>(File.ReadAllText(FilePath), FleetJson.Options);
-            return [.. (managers ?? []).OfType<KnownManager>().Where(one => one is { Address: not null, Shards: not null })];
+            var managers = JsonSerializer.Deserialize<List<KnownManager?>>(
+                File.ReadAllText(FilePath),
+                FleetJson.Options
+            );
+            return
+            [
+                .. (managers ?? []).OfType<KnownManager>().Where(one => one is { Address: not null, Shards: not null }),
+            ];
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
         {

@@ -249,7 +249,9 @@ public sealed class ManagerHeartbeats(
                 var working = living.Where(manager =>
                     !manager.IsDiskFull && (manager.Name == Name || manager.Address != self.Address)
                 );
-                known.Keep([.. working.Select(one => new KnownManager(one.Address, leases.FindShardsWithStore(one.Name)))]);
+                known.Keep([
+                    .. working.Select(one => new KnownManager(one.Address, leases.FindShardsWithStore(one.Name))),
+                ]);
             }
 
             suspicions.BeginChecking(Living.Where(manager => manager.Name != Name), cancellationToken);

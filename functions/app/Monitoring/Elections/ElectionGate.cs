@@ -144,7 +144,8 @@ public sealed class ElectionGate(
 
     private void NoteClosed(TermRecord newest, ClusterMember primary, bool hasAgent)
     {
-        var commits = primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false } && !CommitCheck.IsStuck(primary);
+        var commits =
+            primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false } && !CommitCheck.IsStuck(primary);
         _closed =
             hasAgent || commits ? null
             : _closed?.Term == newest.Term ? _closed

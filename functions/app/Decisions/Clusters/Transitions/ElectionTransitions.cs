@@ -55,11 +55,7 @@ internal static class ElectionTransitions
             Epoch = epoch,
             Term = term with { Key = elected.Primary, At = now, Epoch = epoch, Process = null, IsClosed = false },
             Desired = state.Desired.AfterPromotion().WithDemoted(term.Key),
-            Demoted =
-            [
-                .. state.Demoted.Where(demoted => demoted.Key != term.Key),
-                demotion,
-            ],
+            Demoted = [.. state.Demoted.Where(demoted => demoted.Key != term.Key), demotion],
         };
     }
 
