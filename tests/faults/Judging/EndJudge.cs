@@ -272,6 +272,7 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
     }
 
     /// <summary>In a semi-synchronous cluster every replica was set up to acknowledge.</summary>
+    /// <remarks>Under elections, a link to another replica belongs to no term, and must not acknowledge.</remarks>
     private async Task<IEnumerable<Wrong>> FindDriftAsync(LabServer primary)
     {
         if (cluster.Round.Settings.Waiting == Waiting.Nobody)
@@ -289,7 +290,9 @@ internal sealed class EndJudge(LabCluster cluster, ManagerGroup managers, IReadO
                     var isNamed = cluster.Watch.Now.Any(said =>
                         said.Verdict.Contains(replica.Address, StringComparison.Ordinal)
                     );
-                    if (!isNamed && !await replica.AcknowledgesAsync())
+                    var mustAcknowledge =
+                        !cluster.Round.IsProtected || cluster.Roles.SourceOf(replica.Host) == primary.Host;
+                    if (mustAcknowledge && !isNamed && !await replica.AcknowledgesAsync())
                     {
                         drifted.Add(replica.Host);
                     }
