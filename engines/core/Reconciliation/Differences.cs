@@ -23,7 +23,7 @@ public static class Differences
         {
             // An agent takes a manager's unfinished move for an operator's stop. No route changes during an election.
             return primary is { IsLastCheckValid: true, Snapshot.IsReadOnly: false }
-                ? [.. interrupted, .. Find(topology, primary, policy).Where(IsLeftToManagers)]
+                ? [.. interrupted, .. Find(topology, primary, policy).Where(one => IsLeftToManagers(one, topology))]
                 : [];
         }
 
@@ -31,13 +31,21 @@ public static class Differences
     }
 
     // The agents set up the links and the commit settings, and the managers choose the routes.
-    private static bool IsLeftToManagers(Difference difference) =>
-        difference.Kind
-            is DifferenceKind.Writable
-                or DifferenceKind.StaleConnection
-                or DifferenceKind.WrongSource
-                or DifferenceKind.LostLeader
-                or DifferenceKind.PausedEvents;
+    private static bool IsLeftToManagers(Difference difference, ClusterTopology topology) =>
+        difference.Kind switch
+        {
+            DifferenceKind.Writable
+            or DifferenceKind.StaleConnection
+            or DifferenceKind.WrongSource
+            or DifferenceKind.LostLeader
+            or DifferenceKind.PausedEvents => true,
+
+            // A link to another replica has the ordinary account, which an agent cannot test there.
+            DifferenceKind.Credentials => difference.Instance.Engine == DatabaseEngine.MySql
+                && topology.SourceOf(difference.Instance) is { } source
+                && !topology.IsPrimary(source.Key),
+            _ => false,
+        };
 
     private static Difference? FindInterruption(ClusterTopology topology, InstanceKey key)
     {

@@ -99,6 +99,10 @@ public sealed partial class MySqlMember
             && state.Channel![$"{Words.Source}_User"] == options.ReplicationUser
         );
 
+    // The server does not show a link's password. The link is replaced only if the agent's own login succeeds.
+    private bool HasOtherPassword(Row channel) =>
+        HasTermLink(channel) && channel.Number("Last_IO_Errno") == (int)MySqlErrorCode.AccessDenied;
+
     private ReplicaRoute RouteOf(State state) =>
         state.Channel is { } channel
             ? new(

@@ -159,7 +159,7 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
             Retention = state.DiscardsRelayLog ? process : host.BootId,
             Process = process,
             Route = Current.RefusedAccount is null ? RouteOf(state) : null,
-            HasForeignLink = state.Channel is not null && !HasOwnLink(state),
+            HasForeignLink = state.Channel is not null && (!HasOwnLink(state) || HasOtherPassword(state.Channel)),
             NeedsRenewal =
                 state is { IsLeading: true, IsWritable: true }
                 && _state.IsEnrolled

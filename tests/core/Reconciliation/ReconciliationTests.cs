@@ -217,6 +217,21 @@ public sealed class ReconciliationTests
     }
 
     [Fact]
+    public void Under_elections_the_managers_repair_only_the_login_to_another_replica()
+    {
+        var fleet = TestFleet
+            .Oracle(2)
+            .From(2, 3)
+            .Learn()
+            .Member([1, 2, 3], m => m with { IsUnderElections = true })
+            .Replication([2, 3], r => r with { Receiver = ReplicationThreadState.Other, ReceiverErrorNumber = 1045 });
+
+        var difference = Assert.Single(DifferencesOf(fleet), one => one.Kind == DifferenceKind.Credentials);
+
+        Assert.Equal(TestFleet.Key(3), difference.Instance);
+    }
+
+    [Fact]
     public void A_replica_that_missed_a_takeover_is_moved_from_the_rejoined_primary()
     {
         var fleet = TestFleet.Oracle(2).Learn();

@@ -100,6 +100,24 @@ public sealed class OutsiderTests
             node.RunAsync("psql", [.. login, "-XAtc", sql, "subscriber"], Token);
     }
 
+    [Theory, Engines("MariaDb", "MySql")]
+    public async Task A_replica_that_is_given_a_wrong_password_is_linked_again(Engine engine)
+    {
+        await using var cluster = await RealCluster.StartAsync(engine);
+        var replica = ((MySqlHost)cluster.Replicas[0]).Database;
+        var version = await replica.QueryRowsAsync("SELECT VERSION() AS version", Token);
+        var hasNewWords = version[0]["version"] is ['8' or '9', ..];
+
+        await replica.ExecuteAsync(
+            hasNewWords
+                ? "STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_PASSWORD = 'outdated'; START REPLICA"
+                : "STOP SLAVE; CHANGE MASTER TO MASTER_PASSWORD = 'outdated'; START SLAVE",
+            Token
+        );
+
+        await cluster.AssertWholeAsync();
+    }
+
     [Theory, Engines]
     public async Task A_replica_that_is_promoted_by_hand_is_taken_back(Engine engine)
     {
