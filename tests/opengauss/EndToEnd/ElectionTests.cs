@@ -40,8 +40,8 @@ public sealed class ElectionTests
                 Cancellation
             );
         fleet.Topology.Nodes[1].Kill();
-        await fleet.Topology.RunAsync("gs_ctl", "start", "-D", fleet.Topology.Nodes[0].DataFolder, "-M", "standby");
-        await fleet.Topology.RunAsync("gs_ctl", "start", "-D", fleet.Topology.Nodes[2].DataFolder, "-M", "standby");
+        await StartAfterKillAsync(fleet, fleet.Topology.Nodes[0], "standby");
+        await StartAfterKillAsync(fleet, fleet.Topology.Nodes[2], "standby");
         await fleet.WaitForAsync("another primary", async () => (await fleet.StateAsync()).Term!.Key != fleet.Key(1));
         var successor = fleet.Node((await fleet.StateAsync()).Term!.Key);
         await WaitForCommitsAsync(fleet, writer, successor);
@@ -98,7 +98,7 @@ public sealed class ElectionTests
         fleet.Agents[0].Kill();
         fleet.Agents[1].Kill();
         primary.Kill();
-        await fleet.Topology.RunAsync("gs_ctl", "start", "-D", primary.DataFolder, "-M", "primary");
+        await StartAfterKillAsync(fleet, primary, "primary");
         Assert.True(await primary.QueryAsync<bool>("SELECT pg_is_in_recovery()", Cancellation));
 
         await fleet.Agents[0].StartAsync();
@@ -135,6 +135,12 @@ public sealed class ElectionTests
             await fleet.DisposeAsync();
             throw;
         }
+    }
+
+    private static async Task StartAfterKillAsync(OpenGaussFleet fleet, PostgreSqlNode node, string role)
+    {
+        node.WaitUntilReaped();
+        await fleet.Topology.RunAsync("gs_ctl", "start", "-D", node.DataFolder, "-M", role);
     }
 
     private static async Task WaitForCommitsAsync(OpenGaussFleet fleet, WriterProbe writer, int primary)

@@ -9,7 +9,7 @@ namespace Ham4Db.Topologies.PostgreSql;
 public class PostgreSqlNode : IDatabaseServer
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan ReapTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReapTimeout = TimeSpan.FromSeconds(10);
     private readonly PostgreSqlInstallation _installation;
     private int? _killed;
 
@@ -105,6 +105,10 @@ public class PostgreSqlNode : IDatabaseServer
             Thread.Sleep(1);
         }
     }
+
+    /// <summary>PostgreSQL refuses to start while its former postmaster is a zombie, and some init processes reap late.</summary>
+    public void WaitUntilReaped() =>
+        SpinWait.SpinUntil(() => _killed is not { } pid || ProcessTree.State(pid) is not 'Z', ReapTimeout);
 
     /// <summary>SIGSTOP to every process of the server: connections are still accepted by the kernel, and nothing ever answers. Returns when none runs.</summary>
     public void Hang()
@@ -215,8 +219,7 @@ public class PostgreSqlNode : IDatabaseServer
     /// <summary>Starts it and returns when it answers.</summary>
     public virtual async Task StartAsync(CancellationToken cancellationToken = default)
     {
-        // PostgreSQL refuses to start while its former postmaster is a zombie.
-        SpinWait.SpinUntil(() => _killed is not { } pid || ProcessTree.State(pid) is not 'Z', ReapTimeout);
+        WaitUntilReaped();
         using var launched = await ServerLauncher.StartAsync(
             [
                 .. NetworkHost?.Enter ?? [],
