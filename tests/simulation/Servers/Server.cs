@@ -274,16 +274,15 @@ internal abstract class Server : IListener
     public TimeSpan ResumedAt { get; set; }
 
     /// <summary>
-    /// The undo of a promotion grants a suspended primary its writes by resuming it. That counts from its next commit,
-    /// and only if the promoted server has acknowledged none.
+    /// A promotion is void if its server has acknowledged no commit, and this one was resumed afterward or has that server
+    /// as a replica. This server is then the primary again from its next commit.
     /// </summary>
     public void RetakeReign(int lastAcknowledged)
     {
-        if (
-            lastAcknowledged <= Reign
-            && Reign < ResumedUnder
-            && World.Servers.TrueForAll(other => other.Reign <= ResumedUnder)
-        )
+        var promoted = World.Servers.FindAll(other => other.Reign > Reign);
+        var isResumed = promoted.TrueForAll(other => other.Reign <= ResumedUnder);
+        var isFollowed = promoted.TrueForAll(other => !other.IsWritable && other.WantedSource == this);
+        if (lastAcknowledged <= Reign && promoted.Count > 0 && (isResumed || isFollowed))
         {
             BeginReign();
         }
