@@ -5,7 +5,7 @@
 # It cannot be trimmed further, because Durable Task uses reflection.
 set -euo pipefail
 . "$(dirname "$0")/common.sh"
-need npm 'Node 20'
+need npm 'Node 26'
 need dpkg-deb "Debian's package dpkg"
 need rpmbuild "Debian's package rpm"
 need jq "Debian's package jq"

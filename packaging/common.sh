@@ -9,7 +9,7 @@ export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 
 # need PROGRAM WHAT-HAS-IT
 need() { command -v "$1" >/dev/null || { echo "packaging/$(basename "$0") needs $2, and there is no '$1' in PATH" >&2; exit 3; }; }
-need dotnet 'the .NET 10 SDK'
+need dotnet 'the .NET 11 SDK'
 
 # compile build|publish|pack PROJECT FORM [OPTION ...]: Packaged.props has the forms. Apart from other builds of this clone, which may run at the same time.
 compile() {

@@ -33,7 +33,7 @@ jobs:
     timeout-minutes: 120
     # The suites need Debian 12, and root with the right to create namespaces and mounts.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size=2g
     steps:
       - uses: actions/checkout@v5
@@ -58,7 +58,7 @@ jobs:
           global-json-file: global.json
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - name: Package for Azure Functions
         run: infra/package.sh artifacts/ham4db.zip
       # Kept for as long as somebody may want to go back to it.

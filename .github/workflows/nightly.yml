@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 300
     # The suites need Debian 12, and root with the right to create namespaces and mounts.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size=2g
     steps:
       - uses: actions/checkout@v5
@@ -47,7 +47,7 @@ jobs:
     timeout-minutes: 300
     # The suites need Debian 12, and root with the right to create namespaces and mounts.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size=2g
     steps:
       - uses: actions/checkout@v5

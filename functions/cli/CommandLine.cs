@@ -28,7 +28,8 @@ internal static class CommandLine
         {
             var code = await RunAsync([StatusCommand.Name], environment, cancellationToken);
             await (code == ExitCodes.Ok ? environment.Output : environment.Error).WriteLineAsync(
-                "\nMore commands: ham4db --help"
+                "\nMore commands: ham4db --help",
+                CancellationToken.None
             );
             return code;
         }
@@ -44,10 +45,10 @@ internal static class CommandLine
         {
             foreach (var error in parsed.Errors)
             {
-                await environment.Error.WriteLineAsync(error.Message);
+                await environment.Error.WriteLineAsync(error.Message, CancellationToken.None);
             }
             var path = CommandPath(parsed.CommandResult);
-            await environment.Error.WriteLineAsync($"Run '{path} --help' for usage.");
+            await environment.Error.WriteLineAsync($"Run '{path} --help' for usage.", CancellationToken.None);
             return ExitCodes.Usage;
         }
 

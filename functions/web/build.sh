@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the page into dist/ where its sources are newer than the last build. Needs Node 20 or newer; installs what the lockfile names.
+# Builds the page into dist/ where its sources are newer than the last build. Needs Node 26 or newer; installs what the lockfile names.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")"
 mkdir -p ../../.build

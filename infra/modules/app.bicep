@@ -137,7 +137,7 @@ resource app 'Microsoft.Web/sites@2024-11-01' = {
       }
       runtime: {
         name: 'dotnet-isolated'
-        version: '10.0'
+        version: '11.0'
       }
       scaleAndConcurrency: {
         instanceMemoryMB: instanceMemoryMB

@@ -82,9 +82,9 @@ public sealed class ConfigurationTests : IDisposable
         Assert.Equal(ExitCodes.Configuration, json.ExitCode);
         Assert.Equal(
             2,
-            JsonDocument
+            JsonElement
                 .Parse(json.Output)
-                .RootElement.GetProperty("notes")
+                .GetProperty("notes")
                 .EnumerateArray()
                 .Count(note => note.GetProperty("level").GetString() == "error")
         );

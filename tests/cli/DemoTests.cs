@@ -15,7 +15,7 @@ public sealed class DemoTests
         var run = await demo.WaitForExitAsync();
 
         Assert.True(run.ExitCode == ExitCodes.Ok, run.Error + run.Output);
-        var report = JsonDocument.Parse(run.Output).RootElement;
+        var report = JsonElement.Parse(run.Output);
         Assert.True(report.GetProperty("succeeded").GetBoolean());
         Assert.Equal("", report.GetProperty("problem").GetString());
         Assert.True(report.GetProperty("isProtected").GetBoolean());
@@ -74,7 +74,7 @@ public sealed class DemoTests
         var run = await demo.WaitForExitAsync();
 
         Assert.True(run.ExitCode == ExitCodes.Ok, run.Error + run.Output);
-        var reports = JsonDocument.Parse(run.Output).RootElement.EnumerateArray().ToList();
+        var reports = JsonElement.Parse(run.Output).EnumerateArray().ToList();
         Assert.Equal(
             ["MariaDB", "PostgreSQL", "openGauss (a stand-in on PostgreSQL)"],
             reports.Select(report => report.GetProperty("engine").GetString())

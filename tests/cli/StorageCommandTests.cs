@@ -71,7 +71,7 @@ public sealed class StorageCommandTests : IDisposable
 
         var back = await CopyAsync(address, Path.Combine(_folder, "back"), "--json");
         Assert.Equal(0, back.ExitCode);
-        Assert.True(JsonDocument.Parse(back.Output).RootElement.GetProperty("rows").GetInt64() > 0);
+        Assert.True(JsonElement.Parse(back.Output).GetProperty("rows").GetInt64() > 0);
         await using (var service = await Service.StartAsync(Path.Combine(_folder, "back")))
         {
             await CheckAsync(service);

@@ -90,7 +90,7 @@ public sealed class CallKillTests
             using var response = await http.SendAsync(request);
             var text = await response.Content.ReadAsStringAsync();
             Assert.True(response.StatusCode is HttpStatusCode.OK or HttpStatusCode.Accepted, text);
-            var json = JsonDocument.Parse(text).RootElement;
+            var json = JsonElement.Parse(text);
             return json.GetProperty("isDone").GetBoolean() ? json : null;
         }
         catch (HttpRequestException)

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json;
 using Ham4Db.EndToEnd.Tests.Support;
 using Ham4Db.Functions.Monitoring;

@@ -89,6 +89,7 @@ public sealed class Supplies : IAsyncLifetime
             if [ ! -e {cache}/SHA256SUMS ]; then
               mkdir {Folder}/{commit}
               git archive {commit} | tar -x -C {Folder}/{commit}
+              rm {Folder}/{commit}/global.json # It names an older SDK.
               {Folder}/{commit}/packaging/build.sh {cache} {Runtime}
             fi
             mkdir -p {Share}/{commit}

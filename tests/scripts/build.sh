@@ -16,7 +16,7 @@ prepare_and_build() {
 # Database servers are no matter of this: the tests fetch and unpack them themselves.
 prepare() {
   need npm:npm jq:jq || return 1
-  command -v dotnet >/dev/null || { count prepare 0 1 0 "there is no 'dotnet' in PATH; the .NET 10 SDK is needed"; return 1; }
+  command -v dotnet >/dev/null || { count prepare 0 1 0 "there is no 'dotnet' in PATH; the .NET 11 SDK is needed"; return 1; }
   # The tests' own executables look for the runtime there.
   DOTNET_ROOT=$(dirname "$(readlink -f "$(command -v dotnet)")")
   export DOTNET_ROOT DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1

@@ -41,7 +41,7 @@ use_packaged_program() { [ ! -f "$results/program/ham4db.dll" ] || export HAM4DB
 
 has_program() { ! among "$1" analyzers format model; }
 
-program() { echo "tests/$1/bin/Release/net10.0/$(basename "tests/$1/"*.csproj .csproj)"; }
+program() { echo "tests/$1/bin/Release/net11.0/$(basename "tests/$1/"*.csproj .csproj)"; }
 
 # sum SUITE: a suite that left no count has failed
 sum() {

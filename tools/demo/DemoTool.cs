@@ -78,7 +78,10 @@ internal sealed class DemoTool : IDemoTool
             }
             if (options.AsJson)
             {
-                await environment.Output.WriteLineAsync((run.Report with { Problem = exception.Message }).ToJson());
+                await environment.Output.WriteLineAsync(
+                    (run.Report with { Problem = exception.Message }).ToJson(),
+                    CancellationToken.None
+                );
             }
             throw new CliException(ExitCodes.Failed, exception.Message, exception);
         }

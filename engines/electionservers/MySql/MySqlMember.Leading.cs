@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Ham4Db.Core.Determinism;
 
 namespace Ham4Db.ElectionServers.MySql;
 
@@ -61,7 +62,7 @@ public sealed partial class MySqlMember
             );
         }
 
-        if (await Task.WhenAny(_commit, Task.Delay(CommitWait)) != _commit)
+        if (!await _commit.EndsWithinAsync(CommitWait, TimeProvider.System))
         {
             return false;
         }

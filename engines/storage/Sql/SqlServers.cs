@@ -127,7 +127,8 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
             }
             if (asked.FindIndex(TakesWrites) > 0)
             {
-                await Task.WhenAny(Task.WhenAll(asked), Task.Delay(Precedence, time));
+                Task responses = Task.WhenAll(asked);
+                await responses.WaitAsync(Precedence, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             var chosen = asked.Find(TakesWrites);
             await found.CancelAsync();

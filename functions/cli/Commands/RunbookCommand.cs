@@ -28,7 +28,7 @@ internal static class RunbookCommand
                             $"Unknown finding '{name}'. 'ham4db runbook' shows all."
                         )
                     : Runbook.Read();
-                await environment.Output.WriteLineAsync(PlainMarkdown.Render(text));
+                await environment.Output.WriteLineAsync(PlainMarkdown.Render(text), CancellationToken.None);
                 return ExitCodes.Ok;
             }
         );

@@ -25,7 +25,10 @@ internal static class SnapshotCommand
             {
                 var query = run.Parsed.GetValue(cluster) is { } hint ? "?cluster=" + Uri.EscapeDataString(hint) : "";
                 var answer = await run.Api.GetAsync(ApiClient.Path("v2", "snapshot") + query, cancellationToken);
-                await environment.Output.WriteLineAsync(run.Parsed.GetValue(hide) ? Hide(answer.Text) : answer.Text);
+                await environment.Output.WriteLineAsync(
+                    run.Parsed.GetValue(hide) ? Hide(answer.Text) : answer.Text,
+                    CancellationToken.None
+                );
             }
         );
     }

@@ -22,11 +22,11 @@ internal static class OldCommandLine
             case "help":
                 foreach (var name in OldCommands.Names.Concat(["help", "which-api"]).Order(StringComparer.Ordinal))
                 {
-                    await environment.Output.WriteLineAsync(name);
+                    await environment.Output.WriteLineAsync(name, CancellationToken.None);
                 }
                 return ExitCodes.Ok;
             case "which-api":
-                await environment.Output.WriteLineAsync($"{api[0]}api");
+                await environment.Output.WriteLineAsync($"{api[0]}api", CancellationToken.None);
                 return ExitCodes.Ok;
         }
 
@@ -38,7 +38,7 @@ internal static class OldCommandLine
         IEnumerable<string> lines = options["c"] == "api" ? [answer.Text] : command.Print(OldResult.Of(answer.Json));
         foreach (var line in lines)
         {
-            await environment.Output.WriteLineAsync(SafeText.Clean(line, keepLines: true));
+            await environment.Output.WriteLineAsync(SafeText.Clean(line, keepLines: true), CancellationToken.None);
         }
         return ExitCodes.Ok;
     }

@@ -30,7 +30,7 @@ public sealed class Ham4DbPathTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnl
     [Fact]
     public async Task The_result_stands_under_both_names_and_the_status_in_the_body()
     {
-        var good = JsonDocument.Parse((await fleet.Host.GetAsync("/api/check-global-recoveries")).Text).RootElement;
+        var good = JsonElement.Parse((await fleet.Host.GetAsync("/api/check-global-recoveries")).Text);
         Assert.Equal(
             (200, "enabled", "enabled"),
             (
@@ -39,7 +39,7 @@ public sealed class Ham4DbPathTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnl
                 good.GetProperty("Detail").GetString()
             )
         );
-        var bad = JsonDocument.Parse((await fleet.Host.GetAsync("/api/mysql/cluster/nosuch")).Text).RootElement;
+        var bad = JsonElement.Parse((await fleet.Host.GetAsync("/api/mysql/cluster/nosuch")).Text);
         Assert.Equal((500, "ERROR"), (bad.GetProperty("HttpStatus").GetInt32(), bad.GetProperty("Code").GetString()));
         Assert.Equal(JsonValueKind.Null, bad.GetProperty("Detail").ValueKind);
     }

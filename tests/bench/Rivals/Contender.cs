@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using System.Text.Json;
 using Ham4Db.Storage.Tests;
 using Ham4Db.Topologies;

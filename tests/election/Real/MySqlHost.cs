@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Ham4Db.Core.Determinism;
 using Ham4Db.ElectionServers;
 using Ham4Db.ElectionServers.MySql;
 using Ham4Db.Topologies;
@@ -93,8 +94,7 @@ internal sealed class MySqlHost(Topology topology, DatabaseServer server, Func<s
             return false;
         }
 
-        var stopped = server.StopAsync();
-        return await Task.WhenAny(stopped, Task.Delay(timeout)) == stopped;
+        return await server.StopAsync().EndsWithinAsync(timeout, TimeProvider.System);
     }
 
     protected override Task LaunchAsync() => server.RestartAsync();

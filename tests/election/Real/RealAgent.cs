@@ -1,3 +1,5 @@
+using Ham4Db.Core.Determinism;
+
 namespace Ham4Db.Election.Tests.Real;
 
 /// <summary>The real <see cref="Voter"/> of a real server, in this process. Its file outlives it.</summary>
@@ -102,7 +104,7 @@ internal sealed class RealAgent(RealHost host) : IVoter
             _requests.Add(response);
         }
 
-        return await Task.WhenAny(response, Task.Delay(RequestTimeout)) == response ? await response : null;
+        return await response.EndsWithinAsync(RequestTimeout, TimeProvider.System) ? await response : null;
     }
 
     private async Task<Report?> TryAsync(Func<Task<Report?>> step)

@@ -18,7 +18,7 @@ public sealed partial class Fleet
             path = path.Replace($"#{i}", $"{Server(i).Host}/{Server(i).Port}", StringComparison.Ordinal);
         }
         using var answer = await Http.GetAsync($"http://{Options.ListenAddress}/api/{path}");
-        var json = JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        var json = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
         return (json.GetProperty("Code").GetString()!, json.GetProperty("Message").GetString()!);
     }
 

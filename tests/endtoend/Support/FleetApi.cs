@@ -19,16 +19,14 @@ public sealed class FleetApi(Fleet fleet) : IDisposable
         using var response = await _http.GetAsync(path, TestContext.Current.CancellationToken);
         var text = await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.True(response.IsSuccessStatusCode, $"{path}: {text}\n{await fleet.DescribeAsync()}");
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 
     /// <summary>An answer in its envelope, whatever it says.</summary>
     public async Task<JsonElement> GetAsync(string path)
     {
         using var response = await _http.GetAsync(path, TestContext.Current.CancellationToken);
-        return JsonDocument
-            .Parse(await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken))
-            .RootElement;
+        return JsonElement.Parse(await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
     }
 
     /// <summary>Details of an answer that must be a success.</summary>

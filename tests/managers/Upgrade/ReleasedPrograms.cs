@@ -14,8 +14,11 @@ internal sealed class ReleasedPrograms(string commit)
         mkdir -p "$2"
         git -C "$root" archive "$3" | tar -x -C "$2"
         cd "$2"
-        dotnet build functions/cli -c Release -v quiet --disable-build-servers -p:RunAnalyzers=false
-        dotnet build engines/agent -c Release -v quiet --disable-build-servers -p:RunAnalyzers=false -p:CompileAhead=false
+        # The release names an older SDK and runtime than the installed ones.
+        rm global.json
+        options='-c Release -v quiet --disable-build-servers -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false -p:RollForward=Major'
+        dotnet build functions/cli $options
+        dotnet build engines/agent $options -p:CompileAhead=false
         touch built
         """;
 

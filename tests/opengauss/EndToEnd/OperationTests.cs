@@ -64,7 +64,7 @@ public sealed class OperationTests
             Cancelled
         );
         var text = await answer.Content.ReadAsStringAsync(Cancelled);
-        Assert.True(JsonDocument.Parse(text).RootElement.GetProperty("Code").GetString() == code, text);
+        Assert.True(JsonElement.Parse(text).GetProperty("Code").GetString() == code, text);
         return text;
     }
 }

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json;
 using Ham4Db.Core.Model;
 using Ham4Db.Core.Planning;
@@ -197,7 +196,7 @@ internal sealed class OpenGaussFleet : WatchedApp
         {
             throw new InvalidOperationException(text);
         }
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 
     /// <summary>Waits until a node streams from another one.</summary>

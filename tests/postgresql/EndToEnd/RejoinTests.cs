@@ -140,10 +140,7 @@ public sealed class RejoinTests
         using var asked = await http.PostAsync(path, content: null, Cancelled);
         Assert.Equal(HttpStatusCode.Accepted, asked.StatusCode);
         Assert.True(
-            JsonDocument
-                .Parse(await asked.Content.ReadAsStringAsync(Cancelled))
-                .RootElement.GetProperty("isAccepted")
-                .GetBoolean()
+            JsonElement.Parse(await asked.Content.ReadAsStringAsync(Cancelled)).GetProperty("isAccepted").GetBoolean()
         );
         await WaitForRejoinAsync(fleet);
         await fleet.WaitForAsync(

@@ -18,7 +18,7 @@ internal sealed class FunctionApp(Lab lab) : IAsyncDisposable
     private const string Storage = "UseDevelopmentStorage=true";
 
     private static readonly string? RealHost = Environment.GetEnvironmentVariable("HAM4DB_FUNCTIONS_HOST");
-    private static readonly string AppFolder = Repository.Path("functions", "azure", "bin", "Release", "net10.0");
+    private static readonly string AppFolder = Repository.Path("functions", "azure", "bin", "Release", "net11.0");
 
     // The group is what Flex Consumption tells the host, and the role is the same for the stand-in.
     private static readonly Dictionary<string, (int Port, string Group, string Role)> Instances = new()
@@ -148,7 +148,7 @@ internal sealed class FunctionApp(Lab lab) : IAsyncDisposable
             $"Ham4Db__PrecompileRecoveries={name == Durable}",
             .. Settings.Select(setting => $"{setting.Key}={setting.Value}"),
         ];
-        var standIn = Repository.Path("tests", "scaleout", "bin", "Release", "net10.0", "Ham4Db.ScaleOut.Tests");
+        var standIn = Repository.Path("tests", "scaleout", "bin", "Release", "net11.0", "Ham4Db.ScaleOut.Tests");
         return RealHost is null
             ? [.. settings, standIn, "--instance", role, url]
             : [.. settings, $"FUNCTIONS_TARGET_GROUP={group}", RealHost, AppFolder, url];
@@ -190,7 +190,10 @@ internal sealed class FunctionApp(Lab lab) : IAsyncDisposable
                     "bash",
                     ["-c", $"kill -TERM $(</proc/{process!.Id}/task/{process.Id}/children)"]
                 );
-                await Task.WhenAny(process.WaitForExitAsync(), Task.Delay(TimeSpan.FromSeconds(20)));
+                await process
+                    .WaitForExitAsync()
+                    .WaitAsync(TimeSpan.FromSeconds(20))
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             process!.Kill(entireProcessTree: true);

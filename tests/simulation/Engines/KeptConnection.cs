@@ -1,3 +1,4 @@
+using Ham4Db.Core.Determinism;
 using Ham4Db.Simulator.Servers;
 
 namespace Ham4Db.Simulator.Engines;
@@ -30,7 +31,7 @@ internal sealed class KeptConnection
 
     /// <summary>A refusal can overtake the announcement, so the engines' ShutdownWatch waits for it once.</summary>
     public Task AwaitEndingAsync(TimeProvider clock) =>
-        Closed.IsCompleted ? Closed : _ending ??= Task.WhenAny(Closed, Task.Delay(EndingTime, clock));
+        Closed.IsCompleted ? Closed : _ending ??= Closed.EndsWithinAsync(EndingTime, clock);
 
     public SimProcess? TakeForFence()
     {

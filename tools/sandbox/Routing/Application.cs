@@ -64,7 +64,7 @@ public sealed class Application : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _isStopping = true;
-        await Task.WhenAny(_workers, Task.Delay(TimeSpan.FromSeconds(1)));
+        await _workers.WaitAsync(TimeSpan.FromSeconds(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task WorkAsync()

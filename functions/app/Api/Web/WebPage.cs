@@ -19,7 +19,7 @@ internal static class WebPage
         <body>
         <h1>The web page was not built</h1>
         <p>This service was built without its web page. The API and the command line work.</p>
-        <p>Build it with Node 20 or newer, then the service again, and start it:</p>
+        <p>Build it with Node 26 or newer, then the service again, and start it:</p>
         <pre>cd functions/web &amp;&amp; npm ci &amp;&amp; npm run build &amp;&amp; cd ../.. &amp;&amp; ./ham4db up</pre>
         <p><code>./ham4db</code> does the first part by itself where <code>npm</code> is in PATH.</p>
         </body>

@@ -100,7 +100,7 @@ public sealed class PrimaryAnnouncer(
 
         // The keys should carry the primary's IP addresses, but a slow name server must not delay them.
         var updating = keys.PublishAsync(cluster, known: null, seen: null, CancellationToken.None);
-        await Task.WhenAny(updating, Task.Delay(AddressWait, time));
+        await updating.EndsWithinAsync(AddressWait, time);
         background.Track(publication.PublishKeysAsync(clusterId));
         await updating;
     }

@@ -87,7 +87,7 @@ public sealed class RouterHolds(
         if (_held.TryRemove(ticket.Uid, out var routers))
         {
             // Clients are waiting, so a store that is stalled or full does not keep the routers held.
-            await Task.WhenAny(releasing, Task.Delay(StorePatience, time));
+            await releasing.EndsWithinAsync(StorePatience, time);
             if (releasing is not { IsCompleted: true, Result: true })
             {
                 await Task.WhenAll(routers.Select(router => ReleaseDirectlyAsync(router, ticket.ClusterId)));
@@ -129,7 +129,7 @@ public sealed class RouterHolds(
                 now => isDue(now) ? now with { Hold = null, Revision = now.Revision + 1 } : now,
                 CancellationToken.None
             );
-            await Task.WhenAny(updater.UpdateAllAsync(route, proven: null), Task.Delay(ConnectTimeout, time));
+            await updater.UpdateAllAsync(route, proven: null).EndsWithinAsync(ConnectTimeout, time);
             return true;
         }
         catch (Exception exception)

@@ -33,7 +33,7 @@ internal sealed class ServerRestart(
 
         // An agent completes a restart even if the manager is lost with its store. A recovery starts an openGauss standby.
         var staysDown =
-            HookCatalog.Of(options, HookCatalog.RollingRestart).Any()
+            HookCatalog.Of(options, HookCatalog.RollingRestart).Count > 0
             || run.Restart.Steps.Any(step => step.Updates)
             || run.Step.Instance.Engine == DatabaseEngine.OpenGauss;
         var command = staysDown ? InstanceCommand.Stop : InstanceCommand.Restart;

@@ -63,7 +63,10 @@ internal static class ReceiveHooksCommand
                         ?? new CliException(ExitCodes.Configuration, exception.Message, exception);
                 }
 
-                await environment.Output.WriteLineAsync($"Ham4Db receives hooks on {app.Urls.First()}");
+                await environment.Output.WriteLineAsync(
+                    $"Ham4Db receives hooks on {app.Urls.First()}",
+                    CancellationToken.None
+                );
                 await app.WaitForShutdownAsync(cancellationToken);
                 return ExitCodes.Ok;
             }

@@ -34,7 +34,7 @@ internal static class StatusCommand
         var answer = await run.Api.GetAsync(ApiClient.Path("v2", "clusters"), cancellationToken);
         if (run.AsJson)
         {
-            await run.Environment.Output.WriteLineAsync(answer.Text);
+            await run.Environment.Output.WriteLineAsync(answer.Text, CancellationToken.None);
             return;
         }
 

@@ -117,7 +117,8 @@ internal static class StorageCommand
         if (asJson)
         {
             await environment.Output.WriteLineAsync(
-                JsonSerializer.Serialize(new { rows = result.Rows.Values.Sum(), tables = result.Rows })
+                JsonSerializer.Serialize(new { rows = result.Rows.Values.Sum(), tables = result.Rows }),
+                CancellationToken.None
             );
         }
         else

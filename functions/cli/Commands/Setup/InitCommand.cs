@@ -34,7 +34,7 @@ internal static class InitCommand
                     environment.Time.GetUtcNow()
                 );
                 var lines = await RunAsync(name, own, environment.Time.GetUtcNow(), cancellationToken);
-                await environment.Output.WriteLineAsync(lines);
+                await environment.Output.WriteLineAsync(lines, CancellationToken.None);
                 return ExitCodes.Ok;
             }
         );

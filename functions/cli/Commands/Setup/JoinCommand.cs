@@ -35,7 +35,8 @@ internal static class JoinCommand
                     cancellationToken
                 );
                 await environment.Output.WriteLineAsync(
-                    $"This manager has {(isChanged ? "" : "already ")}joined, and runs at {url}."
+                    $"This manager has {(isChanged ? "" : "already ")}joined, and runs at {url}.",
+                    CancellationToken.None
                 );
                 return ExitCodes.Ok;
             }

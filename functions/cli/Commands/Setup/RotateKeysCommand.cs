@@ -83,7 +83,10 @@ internal static class RotateKeysCommand
                     );
                 }
 
-                await environment.Output.WriteLineAsync(await runAsync(parsed, cancellationToken));
+                await environment.Output.WriteLineAsync(
+                    await runAsync(parsed, cancellationToken),
+                    CancellationToken.None
+                );
                 return ExitCodes.Ok;
             }
         );

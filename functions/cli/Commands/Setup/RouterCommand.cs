@@ -63,7 +63,8 @@ internal static class RouterCommand
                 };
                 SystemSetup.EnsureRootAndSystemd("ham4db router add");
                 await environment.Output.WriteLineAsync(
-                    await AddAsync(parsed.GetRequiredValue(manager), request, environment.Time, cancellationToken)
+                    await AddAsync(parsed.GetRequiredValue(manager), request, environment.Time, cancellationToken),
+                    CancellationToken.None
                 );
                 return ExitCodes.Ok;
             }

@@ -48,7 +48,8 @@ internal static class ShareCommand
                     await api.PostAsync(HostCommands.TokenPath, """{"isForManager":true}""", cancellationToken)
                 ).Read<JoinTokenView>();
                 await environment.Output.WriteLineAsync(
-                    $"The store is {(isShared ? "already shared" : $"now the database {Database}")}. Within two hours, run this on each further manager:\n\n  ham4db join {token.Manager} --token {token.Token}"
+                    $"The store is {(isShared ? "already shared" : $"now the database {Database}")}. Within two hours, run this on each further manager:\n\n  ham4db join {token.Manager} --token {token.Token}",
+                    CancellationToken.None
                 );
                 return ExitCodes.Ok;
             }

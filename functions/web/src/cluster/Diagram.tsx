@@ -1,7 +1,7 @@
 import '@xyflow/react/dist/style.css';
 import './topology.css';
 import { useComputedColorScheme } from '@mantine/core';
-import { Background, Controls, MiniMap, ReactFlow, ReactFlowProvider, useReactFlow, useStore, type Edge, type Node } from '@xyflow/react';
+import { Background, Controls, MiniMap, ReactFlow, ReactFlowProvider, useReactFlow, useViewportStore, type Edge, type Node } from '@xyflow/react';
 import { useEffect, useMemo, useRef, useState } from 'react';
 import { keyText } from '../api/key';
 import type { InstanceView, TagView } from '../api/types';
@@ -53,7 +53,7 @@ function Flow({ clusterId, members, tags, isCompact, chosen, selected, mayDrag, 
   const names = useMemo(() => shortNames(members.map((m) => m.key)), [members]);
   const actions = useMemo(() => ({ open: onOpen, toggle: onToggle, openGroup: (id: string) => setOpen((before) => new Set([...before, id])) }), [onOpen, onToggle]);
   const shape = placed.map((p) => p.item.id).join();
-  const area = useStore(({ width, height }) => `${width} ${height}`);
+  const area = useViewportStore(({ width, height }) => `${width} ${height}`);
   // Whoever has zoomed or panned looks at something: the view is theirs until they ask for all again.
   const [isOwnView, setOwnView] = useState(false);
   useEffect(() => {
@@ -106,7 +106,7 @@ function Flow({ clusterId, members, tags, isCompact, chosen, selected, mayDrag, 
           nodes={nodes}
           edges={edges}
           nodeTypes={nodeTypes}
-          colorMode={scheme}
+          forceColorMode={scheme}
           fitView
           fitViewOptions={view}
           defaultViewport={begin}

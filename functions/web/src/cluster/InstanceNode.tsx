@@ -1,4 +1,4 @@
-import { Handle, Position, useStore, type Node, type NodeProps } from '@xyflow/react';
+import { Handle, Position, useViewportStore, type Node, type NodeProps } from '@xyflow/react';
 import { memo, use } from 'react';
 import { keyText } from '../api/key';
 import type { InstanceView, TagView } from '../api/types';
@@ -14,7 +14,7 @@ const readable = 0.4;
 export const InstanceNode = memo(function InstanceNode({ data: { instance, name: short, color, drop, isChosen, isSelected, tags } }: NodeProps<InstanceNodeType>) {
   const t = useT();
   const actions = use(NodeActionsContext);
-  const isFar = useStore((s) => s.transform[2] < readable);
+  const isFar = useViewportStore((s) => s.transform[2] < readable);
   const { snapshot, role } = instance;
   const name = snapshot.instanceAlias || short;
   const id = keyText(instance.key);

@@ -13,7 +13,7 @@ internal sealed record ApiReply(HttpStatusCode Status, string ContentType, strin
 
     private string Whole => $"{(int)Status} {ContentType}: {Text}";
 
-    public JsonElement Json => JsonDocument.Parse(Text).RootElement;
+    public JsonElement Json => JsonElement.Parse(Text);
 
     public string Code => Json.GetProperty(nameof(Code)).GetString()!;
 

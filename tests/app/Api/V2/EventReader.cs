@@ -68,7 +68,7 @@ internal sealed class EventReader : IDisposable
             }
             else if (line.Length == 0 && type.Length > 0)
             {
-                return (id, type, JsonDocument.Parse(data).RootElement);
+                return (id, type, JsonElement.Parse(data));
             }
         }
 

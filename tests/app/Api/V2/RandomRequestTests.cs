@@ -166,7 +166,7 @@ public sealed class RandomRequestTests
         Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.MediaType);
         Assert.StartsWith(
             "urn:ham4db:problem:",
-            JsonDocument.Parse(text).RootElement.GetProperty("type").GetString(),
+            JsonElement.Parse(text).GetProperty("type").GetString(),
             StringComparison.Ordinal
         );
     }

@@ -54,9 +54,12 @@ internal sealed class DocumentTransformer : IOpenApiDocumentTransformer
         new()
         {
             Description = string.Join(" ", kinds.Select(kind => $"{kind.Type}: {kind.Meaning}")),
-            Content = new Dictionary<string, OpenApiMediaType>
+            Content = new Dictionary<string, IOpenApiMediaType>
             {
-                [V2Problem.ContentType] = new() { Schema = new OpenApiSchemaReference(nameof(V2Problem), document) },
+                [V2Problem.ContentType] = new OpenApiMediaType
+                {
+                    Schema = new OpenApiSchemaReference(nameof(V2Problem), document),
+                },
             },
         };
 }

@@ -164,7 +164,7 @@ internal sealed class OperationTransformer : IOpenApiOperationTransformer
         responses.Remove($"{EndpointTypes.AlternativeStatus}", out var alternative);
         if (alternative is not null)
         {
-            var content = success.Content![EndpointTypes.Json];
+            var content = (OpenApiMediaType)success.Content![EndpointTypes.Json];
             content.Schema = new OpenApiSchema
             {
                 AnyOf = [content.Schema!, alternative.Content![EndpointTypes.Json].Schema!],

@@ -79,7 +79,7 @@ public sealed class SwitchoverUndo(
                 error: "",
                 startedAt
             );
-            await Task.WhenAny(recording, Task.Delay(StorePatience, time));
+            await recording.EndsWithinAsync(StorePatience, time);
 
             // The rest of the undo needs the store, and commits may be waiting for the candidate.
             if (!recording.IsCompletedSuccessfully)

@@ -31,11 +31,11 @@ internal sealed class DeliveryLease(WebhookDeliveryRepository deliveries, Webhoo
         var isOurs = true;
         try
         {
-            await Task.WhenAny(request, Task.Delay(Renewal, time));
+            await request.EndsWithinAsync(Renewal, time);
             while (isOurs && !request.IsCompleted)
             {
                 isOurs = await TryExtendAsync();
-                await Task.WhenAny(request, Task.Delay(Renewal, time));
+                await request.EndsWithinAsync(Renewal, time);
             }
         }
         finally
