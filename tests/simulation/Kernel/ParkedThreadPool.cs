@@ -27,7 +27,7 @@ internal static class ParkedThreadPool
                 action();
                 break;
             case Task task:
-                ExecuteFromThreadPool(task, Thread.CurrentThread);
+                ExecuteDirectly(task, Thread.CurrentThread);
                 break;
             default:
                 ((IThreadPoolWorkItem)work).Execute();
@@ -58,7 +58,7 @@ internal static class ParkedThreadPool
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    private static extern void ExecuteFromThreadPool(Task task, Thread thread);
+    private static extern void ExecuteDirectly(Task task, Thread thread);
 
     [UnsafeAccessor(UnsafeAccessorKind.StaticMethod)]
     private static extern void ResetThreadPoolThread(ExecutionContext? type, Thread thread);
