@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
 using System.Security.Cryptography;
+using Ham4Db.Core.Determinism;
 using Ham4Db.Core.Gtid;
 using MySqlConnector;
 
@@ -15,6 +16,8 @@ public sealed partial class MySqlMember
 
     // After a power failure, the server may be unable to load the channel's files.
     private static readonly int[] DamagedChannel = [1201, 1371, 1380, 1794, 1871, 1872];
+
+    private TimeSpan ApplierPatience => TimeSpan.FromSeconds(options.TimeoutSeconds) / 2;
 
     /// <inheritdoc/>
     public Task DonateAsync(TermRecord record) => Current.Links.AdmitAsync(LinkAccounts.OfCandidate(record.Term));
@@ -227,7 +230,13 @@ public sealed partial class MySqlMember
         Current.RelayLog.Forget();
         try
         {
-            await _session.ExecuteAsync($"STOP {Words.Replica}");
+            var stopping = _session.ExecuteAsync($"STOP {Words.Replica}");
+            if (!await stopping.EndsWithinAsync(ApplierPatience, TimeProvider.System))
+            {
+                await InterruptAppliersAsync();
+            }
+
+            await stopping;
         }
         catch (MySqlException e) when (e.ErrorCode == MySqlErrorCode.CommandTimeoutExpired)
         {
@@ -238,5 +247,26 @@ public sealed partial class MySqlMember
         }
 
         await _session.ExecuteAsync($"SET GLOBAL {Words.ReplicaPlugin}_enabled = OFF");
+    }
+
+    // An applier stops only after its statement, which can take hours. A restart would begin that statement again.
+    private async Task InterruptAppliersAsync()
+    {
+        await using var session = MySqlSessions.Brief(options);
+        try
+        {
+            await session.OpenAsync();
+            var appliers = await session.QueryAsync(
+                "SELECT id FROM information_schema.processlist WHERE user = 'system user' AND command <> 'Daemon'"
+            );
+            foreach (var applier in appliers)
+            {
+                await session.KillAsync(applier.First);
+            }
+        }
+        catch (Exception e) when (e is DbException or IOException)
+        {
+            // The statement that stops the channel then times out.
+        }
     }
 }

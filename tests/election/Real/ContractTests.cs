@@ -51,6 +51,21 @@ public sealed class ContractTests
     }
 
     [Theory, Engines]
+    public async Task A_snapshot_that_is_restored_after_an_orderly_stop_cannot_resume_the_term(Engine engine)
+    {
+        await using var servers = await StartAsync(engine, count: 2);
+        var (primary, follower) = (servers["db1"], servers["db2"]);
+        await servers.OpenAsync(term: 1, primary, follower);
+        var snapshot = await primary.TakeSnapshotAsync();
+        await primary.InsertAsync();
+        Assert.True(await primary.StopAsync(Eventually.Patience));
+
+        await primary.RestoreAsync(snapshot);
+
+        Assert.Equal(ServerRole.Inert, (await LookAsync(primary)).Role);
+    }
+
+    [Theory, Engines]
     public async Task A_sealed_or_restarted_follower_acknowledges_nothing(Engine engine)
     {
         await using var servers = await StartAsync(engine, count: 3);

@@ -210,6 +210,33 @@ public sealed class EngineContractTests
         await servers.LeadAsync(term: 3, follower).WaitAsync(Patience / 2, Token);
     }
 
+    [Theory, Engines("MariaDb", "MySql")]
+    public async Task A_follower_is_linked_without_a_restart_while_it_applies_a_long_statement(Engine engine)
+    {
+        await using var servers = await StartAsync(engine, count: 2);
+        var (primary, follower) = ((MySqlHost)servers["db1"], (MySqlHost)servers["db2"]);
+        var record = await servers.OpenAsync(term: 1, primary, follower);
+        await primary.Database.ExecuteAsync("CREATE TABLE ham4db_demo.slow (n INT)", Token);
+
+        // Logged as a statement, it takes its time only on the read-only server.
+        await primary.Database.ExecuteAsync(
+            "SET SESSION binlog_format = STATEMENT; INSERT INTO ham4db_demo.slow VALUES (SLEEP(6 * @@global.read_only))",
+            Token
+        );
+        await UntilAsync(async () => await CountAsync("information_schema.processlist WHERE state = 'User sleep'") > 0);
+        var process = follower.ProcessId;
+        await follower.Adapter.SealAsync();
+
+        await FollowAsync(follower, record);
+
+        await primary.InsertAsync();
+        await UntilAsync(async () => (await LookAsync(follower)).Backlog is null);
+        Assert.Equal(await primary.ReadIdsAsync(), await follower.ReadIdsAsync());
+        Assert.Equal((1, process), (await CountAsync("ham4db_demo.slow"), follower.ProcessId));
+
+        Task<long> CountAsync(string rows) => follower.Database.QueryAsync<long>($"SELECT COUNT(*) FROM {rows}", Token);
+    }
+
     [Theory, Engines("MariaDb")]
     public async Task A_follower_can_be_linked_while_a_dump_replaces_its_table_of_positions(Engine engine)
     {
