@@ -206,7 +206,7 @@ internal sealed class BinlogMember(BinlogServer server, SimProcess agent, Func<b
             { IsSourceEnabled: true } => _server.IsReadOnly ? ServerRole.Leading : ServerRole.Open,
             { IsReadOnly: false } => ServerRole.Stray,
             { IsReceiving: true } => ServerRole.Following,
-            { HasCrashed: false, SourceHost: null } when _actedOn != _server.Process => ServerRole.Restarted,
+            { HasStopEvent: true, SourceHost: null } when _actedOn != _server.Process => ServerRole.Restarted,
             _ => ServerRole.Inert,
         };
 

@@ -46,6 +46,9 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
     /// <summary>Whether its scheduled events are enabled. That is stored with the data, so it survives a restart.</summary>
     public bool RunsEvents { get; set; }
 
+    /// <summary>Whether the last process ended its binary log with a Stop event. A copy of a running server has none.</summary>
+    public bool HasStopEvent { get; private set; }
+
     public long TimeoutMilliseconds { get; set; }
 
     /// <summary>The accounts that its agent has created for links.</summary>
@@ -261,12 +264,14 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
     {
         var (log, files, source) = (Log.ToArray(), Files.ToArray(), SourceHost);
         var (ranEvents, link, accounts) = (RunsEvents, AgentLink, LinkAccounts.ToList());
+        var hasStopEvent = HasStopEvent && Phase == ServerPhase.Down;
         return new(Now, Restore);
 
         void Restore()
         {
             ChangeSource(source);
             Replace(log);
+            HasStopEvent = hasStopEvent;
             RunsEvents = ranEvents;
             AgentLink = link;
             LinkAccounts.Clear();
@@ -280,6 +285,7 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
     {
         ChangeSource(address: null);
         Replace(copy);
+        HasStopEvent = false;
         Files.Clear();
         Files.Add(copy.Count);
     }
@@ -323,6 +329,7 @@ internal abstract class BinlogServer(World world, Host host, Setup setup) : Serv
 
     protected override void OnExit()
     {
+        HasStopEvent = !HasCrashed;
         IsReceiving = false;
         IsApplying = false;
         IsRefused = false;
