@@ -16,6 +16,16 @@ give() {
   [ -e "/etc/ham4db/$1" ] || [ -L "/etc/ham4db/$1" ] || install -m "$2" -g "$3" "/usr/share/$name/$1" "/etc/ham4db/$1"
 }
 
+# .NET does not start on an older processor, and the default model of some hypervisors is one. The installed version still works.
+installing() {
+  grep -qsw sse2 /proc/cpuinfo || return 0
+  for feature in cx16 popcnt ssse3 sse4_1 sse4_2; do
+    grep -qw $feature /proc/cpuinfo && continue
+    echo "$name needs an x86-64-v2 processor, and this one lacks $feature. Give a virtual machine a newer CPU model." >&2
+    exit 1
+  done
+}
+
 # What did not run is not started: it has to be configured first.
 installed() {
   getent group "$name" >/dev/null || groupadd --system "$name"

@@ -38,10 +38,11 @@ Priority: optional
 Description: $(sed '2,$s/^/ /' "$name/description")
 END
   (cd "$tree" && find usr -type f -print0 | sort -z | xargs -0 md5sum) >"$control/md5sums"
+  script '[ "$1" = abort-upgrade ] || installing' >"$control/preinst"
   script '[ "$1" != configure ] || installed' >"$control/postinst"
   script '[ "$1" != remove ] || removing' >"$control/prerm"
   script 'case $1 in remove) removed ;; purge) purged ;; esac' >"$control/postrm"
-  chmod 0755 "$control"/{postinst,prerm,postrm}
+  chmod 0755 "$control"/{preinst,postinst,prerm,postrm}
   dpkg-deb --root-owner-group -Zgzip "-z$level" --build "$work/deb" "$folder/${name}_${version}_$deb_arch.deb" >/dev/null
 }
 
@@ -60,6 +61,8 @@ Recommends: ${recommends/sqlite3//usr/bin/sqlite3}
 $(tail -n +2 "$name/description")
 %install
 cp -a '$tree/usr' %{buildroot}
+%pre
+$(script installing)
 %post
 $(script installed)
 %preun

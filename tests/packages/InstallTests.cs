@@ -14,6 +14,27 @@ public sealed class InstallTests(BuiltPackages packages)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task An_upgrade_on_a_processor_that_is_too_old_keeps_the_installed_version()
+    {
+        using var debian = new EmptyDebian();
+        await debian.UnpackAsync(packages);
+
+        var output = await debian.RunAsync(
+            """
+            dpkg -i /older/*.deb
+            echo 'flags : fpu sse sse2 pni cx16' >/tmp/kvm64
+            mount --bind /tmp/kvm64 /proc/cpuinfo
+            dpkg -i /new/ham4db_*_$(dpkg --print-architecture).deb 2>&1 || echo refused
+            test -e /usr/lib/ham4db/gone
+            dpkg-query --show --showformat='${Status}' ham4db
+            """
+        );
+
+        Assert.Contains("needs an x86-64-v2 processor, and this one lacks popcnt", output, StringComparison.Ordinal);
+        Assert.EndsWith("refused\ninstall ok installed", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_deb_is_installed_and_upgraded_replaces_a_dead_primary_and_is_purged()
     {
         await using var servers = await Topology.StartAsync(
