@@ -31,6 +31,21 @@ public sealed class PromotionRulesTests
         Assert.Equal("MinorityPromotion", Judge(Facts(25, CutOff(10, 40, Boss))));
     }
 
+    [Theory]
+    [InlineData(true, 20, "")]
+    [InlineData(true, 40, "MinorityPromotion")]
+    [InlineData(false, 20, "MinorityPromotion")]
+    public void Only_an_elected_primary_still_counts_as_failed_when_it_is_back_from_a_crash(
+        bool isProtected,
+        double cutEnds,
+        string expected
+    )
+    {
+        var facts = Facts(25, CutOff(9, cutEnds, New, Boss), Hit(FaultKind.Kill, Old, 10, 15));
+
+        Assert.Equal(expected, Judge(facts with { Round = facts.Round with { IsProtected = isProtected } }));
+    }
+
     [Fact]
     public void Replicas_leave_the_count_only_if_they_were_lost_before_the_primary()
     {

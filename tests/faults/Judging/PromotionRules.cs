@@ -128,8 +128,13 @@ internal static class PromotionRules
 
         bool HasMajority(string manager, TimeSpan moment)
         {
+            // Under elections, a crashed primary starts inert, and serves no replica until it is elected again.
             var isImpaired = facts.Strikes.Any(strike =>
-                strike.Host == old && strike.ImpairsHost && strike.Span.Contains(moment)
+                strike.Host == old
+                && (
+                    (strike.ImpairsHost && strike.Span.Contains(moment))
+                    || (facts.Round.IsProtected && strike.IsCrash && new Span(since, moment).Overlaps(strike.Span))
+                )
             );
             var witnesses = replicas
                 .Where(replica =>

@@ -18,7 +18,7 @@ internal sealed class PostgreSqlLabFleet : LabFleet
     private PostgreSqlLabFleet(PostgreSqlTopology topology, bool hasAgents)
     {
         (_topology, _hasAgents) = (topology, hasAgents);
-        Servers = [.. topology.Nodes.Select((node, index) => new PostgreSqlLabServer(index, node))];
+        Servers = [.. topology.Nodes.Select((node, index) => new PostgreSqlLabServer(index, node, hasAgents))];
     }
 
     public override IReadOnlyList<LabServer> Servers { get; }

@@ -5,7 +5,7 @@ using Ham4Db.Topologies.PostgreSql;
 namespace Ham4Db.Faults.Tests.Servers;
 
 /// <summary>One of PostgreSQL.</summary>
-internal sealed class PostgreSqlLabServer(int index, PostgreSqlNode node) : LabServer(index, node)
+internal sealed class PostgreSqlLabServer(int index, PostgreSqlNode node, bool hasAgent) : LabServer(index, node)
 {
     private const string Question = """
         SELECT CASE WHEN pg_is_in_recovery() OR current_setting('default_transaction_read_only') = 'on' THEN 'ReadOnly'
@@ -38,6 +38,24 @@ internal sealed class PostgreSqlLabServer(int index, PostgreSqlNode node) : LabS
         }
     }
 
-    // An agent may have been quicker.
-    protected override Task LaunchAsync(bool isWritable) => Node.IsRunning ? Task.CompletedTask : Node.StartAsync();
+    protected override async Task LaunchAsync(bool isWritable)
+    {
+        // The service of a joined host runs this first. It does nothing without elections.
+        if (hasAgent)
+        {
+            var command = AgentExecutable.Command;
+            var file = Path.Combine(Node.Folder, "agent.json");
+            await Shell.RunAsync(
+                command[0],
+                [.. command[1..], "--before-start", "--config", file],
+                CancellationToken.None
+            );
+        }
+
+        // An agent may have been quicker.
+        if (!Node.IsRunning)
+        {
+            await Node.StartAsync();
+        }
+    }
 }
