@@ -18,15 +18,16 @@ public sealed class InstallTests(BuiltPackages packages)
     {
         using var debian = new EmptyDebian();
         await debian.UnpackAsync(packages);
+        await debian.RunAsync("dpkg -i /older/*.deb");
 
-        var output = await debian.RunAsync(
-            """
-            dpkg -i /older/*.deb
-            echo 'flags : fpu sse sse2 pni cx16' >/tmp/kvm64
-            mount --bind /tmp/kvm64 /proc/cpuinfo
-            dpkg -i /new/ham4db_*_$(dpkg --print-architecture).deb 2>&1 || echo refused
-            test -e /usr/lib/ham4db/gone
-            dpkg-query --show --showformat='${Status}' ham4db
+        // Outside RunAsync, its /proc is an ordinary directory.
+        var output = await Bash.RunAsync(
+            $$"""
+            cd {{debian.Root}}
+            echo 'flags : fpu sse sse2 pni cx16' >proc/cpuinfo
+            chroot . dpkg -i new/ham4db_*_$(dpkg --print-architecture).deb 2>&1 || echo refused
+            test -e usr/lib/ham4db/gone
+            chroot . dpkg-query --show --showformat='${Status}' ham4db
             """
         );
 
