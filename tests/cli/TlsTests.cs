@@ -91,7 +91,21 @@ public sealed class TlsTests : IDisposable
         var refusal = await Assert.ThrowsAsync<HttpRequestException>(() =>
             AskAsync(service.Address, "api/clusters", shown: null)
         );
-        Assert.Contains("certificate chain", refusal.InnerException!.Message, StringComparison.Ordinal);
+        Assert.Contains("certificate chain", refusal.GetBaseException().Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_command_says_why_it_does_not_trust_the_certificate()
+    {
+        await using var service = await Service.StartAsync(
+            Path.Combine(_folder, "data"),
+            "--config",
+            Configure(mutual: false)
+        );
+
+        var run = await CliRun.OfAsync(["status", "--api", $"{service.Address}"]);
+
+        Assert.Contains("The remote certificate is invalid", run.Error, StringComparison.Ordinal);
     }
 
     private string Configure(bool mutual)

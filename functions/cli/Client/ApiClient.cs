@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Text;
 using System.Text.Json;
 using Ham4Db.Engines.Shared.Joining;
@@ -203,6 +204,7 @@ internal sealed class ApiClient : IDisposable
         exception.InnerException switch
         {
             SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "connection refused",
+            AuthenticationException tls => tls.GetBaseException().Message.TrimEnd('.'),
             { } inner => inner.Message.TrimEnd('.'),
             null => exception.Message.TrimEnd('.'),
         };

@@ -83,7 +83,7 @@ internal static class RouterSocket
         catch (AuthenticationException exception)
         {
             throw new IOException(
-                $"TLS failed; check that this port speaks TLS, and that CAFile holds its CA: {exception.Message}",
+                $"TLS failed; check that this port speaks TLS, and that CAFile holds its CA: {exception.GetBaseException().Message}",
                 exception
             );
         }

@@ -189,7 +189,7 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
                 $"its proxy returned {(int?)exception.StatusCode}",
             { InnerException: SocketException socket } => $"it cannot be reached: {socket.Message}",
             { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-                $"its certificate or TLS setup is invalid: {exception.InnerException?.Message}",
+                $"its certificate or TLS setup is invalid: {exception.GetBaseException().Message}",
             { HttpRequestError: HttpRequestError.NameResolutionError } => "its name cannot be resolved",
             _ => $"it cannot be called: {exception.HttpRequestError}",
         };
