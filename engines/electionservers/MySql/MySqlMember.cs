@@ -29,6 +29,9 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
 
     private readonly KeptSession _session = MySqlSessions.Own(options);
     private Process? _process;
+
+    // The only process that can have a role: the last one that has responded, or one that an earlier agent may have met.
+    private int? _lastWithRole = host.ProcessId;
     private VoterState _state = new() { Id = "" };
 
     private Process Current => _process ?? throw new IOException("The server has not responded yet.");
@@ -123,11 +126,13 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
     public ValueTask DisposeAsync() => _session.DisposeAsync();
 
     private bool IsDownOrStarting(Exception failure) =>
-        host.ProcessId is not { } running
+        host.ProcessId is not { } running || (IsRefusal(failure) && running != _lastWithRole);
+
+    // A server creates its socket only after crash recovery, and the driver has no error code for a missing one.
+    private static bool IsRefusal(Exception failure) =>
+        failure is MySqlException { ErrorCode: MySqlErrorCode.UnableToConnectToHost }
         || (
-            failure is MySqlException { ErrorCode: MySqlErrorCode.UnableToConnectToHost }
-            && _process is { Id: var known }
-            && running != known
+            failure is MySqlException && failure.Message.StartsWith("Cannot find Unix Socket", StringComparison.Ordinal)
         );
 
     private async Task<ServerLook> ReadLookAsync()
@@ -245,7 +250,7 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
 
     private async Task<Process> MeetAsync()
     {
-        var id = host.ProcessId;
+        var id = _lastWithRole = host.ProcessId;
         var words = await Vocabulary.ReadAsync(_session);
         var domain = await _session.QueryRowAsync(words.IsMariaDb ? "SELECT @@gtid_domain_id AS id" : "SELECT 0 AS id");
         var positions = new GtidPositions(words.IsMariaDb, _state.Charter.Id, domain.Number("id")!.Value);

@@ -211,6 +211,30 @@ public sealed class EngineContractTests
     }
 
     [Theory, Engines("MariaDb", "MySql")]
+    public async Task A_seal_leaves_a_server_alone_that_starts_after_a_crash(Engine engine)
+    {
+        await using var servers = await StartAsync(engine, count: 2);
+        var primary = servers["db1"];
+        await servers.OpenAsync(term: 1, primary, servers["db2"]);
+        await LookAsync(primary);
+
+        foreach (var isAgentNew in new[] { false, true })
+        {
+            await primary.KillAsync();
+            await (isAgentNew ? primary.EndAdapterAsync() : Task.CompletedTask);
+            var adapter = primary.Adapter;
+            var starting = primary.StartAsync();
+            await UntilAsync(() => Task.FromResult(primary.ProcessId is not null));
+            var process = primary.ProcessId;
+
+            await adapter.SealAsync();
+
+            await starting;
+            Assert.Equal(process, primary.ProcessId);
+        }
+    }
+
+    [Theory, Engines("MariaDb", "MySql")]
     public async Task A_follower_is_linked_without_a_restart_while_it_applies_a_long_statement(Engine engine)
     {
         await using var servers = await StartAsync(engine, count: 2);

@@ -25,13 +25,17 @@ internal sealed class MySqlHost(Topology topology, DatabaseServer server, Func<s
 
     protected override string Table => $"{topology.DemoSchema}.writes";
 
-    private MemberOptions Options =>
-        new(
-            Name,
-            AddressFor(AgentUser, topology.ManagerPassword),
-            topology.ReplicationUser,
-            topology.ReplicationPassword
-        );
+    private MemberOptions Options => new(Name, AgentAddress, topology.ReplicationUser, topology.ReplicationPassword);
+
+    // The agent uses the socket, whose failures differ from those of TCP.
+    private string AgentAddress =>
+        new MySqlConnectionStringBuilder
+        {
+            Server = server.SocketPath,
+            ConnectionProtocol = MySqlConnectionProtocol.UnixSocket,
+            UserID = AgentUser,
+            Password = topology.ManagerPassword,
+        }.ConnectionString;
 
     /// <summary>Starts asynchronously replicating servers that will be inert after their next start.</summary>
     public static async Task<(IAsyncDisposable, RealHost[])> StartAllAsync(
