@@ -19,6 +19,9 @@ public sealed partial class MySqlMember
 
     private TimeSpan ApplierPatience => TimeSpan.FromSeconds(options.TimeoutSeconds) / 2;
 
+    // A manager can start the old channel between the agent's statements. It may then neither use GTIDs nor acknowledge.
+    private bool IsLinkUnfinished => _state is { Duty: Duty.Follow, Process: null };
+
     /// <inheritdoc/>
     public Task DonateAsync(TermRecord record) => Current.Links.AdmitAsync(LinkAccounts.OfCandidate(record.Term));
 

@@ -164,7 +164,9 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
             Retention = state.DiscardsRelayLog ? process : host.BootId,
             Process = process,
             Route = Current.RefusedAccount is null ? RouteOf(state) : null,
-            HasForeignLink = state.Channel is not null && (!HasOwnLink(state) || HasOtherPassword(state.Channel)),
+            HasForeignLink =
+                state.Channel is not null
+                && (!HasOwnLink(state) || HasOtherPassword(state.Channel) || IsLinkUnfinished),
             NeedsRenewal =
                 state is { IsLeading: true, IsWritable: true }
                 && _state.IsEnrolled

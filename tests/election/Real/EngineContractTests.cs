@@ -235,6 +235,21 @@ public sealed class EngineContractTests
     }
 
     [Theory, Engines("MariaDb", "MySql")]
+    public async Task A_running_link_is_foreign_until_the_agent_has_finished_it(Engine engine)
+    {
+        await using var servers = await StartAsync(engine, count: 2);
+        var follower = servers["db2"];
+        var record = await servers.OpenAsync(term: 1, servers["db1"], follower);
+        var begun = Enrolled(acted: 1) with { Duty = Duty.Follow, Records = [record] };
+
+        var unfinished = await follower.Adapter.LookAsync(begun);
+        var finished = await follower.Adapter.LookAsync(begun with { Process = unfinished.Process });
+
+        Assert.Equal((ServerRole.Following, true), (unfinished.Role, unfinished.HasForeignLink));
+        Assert.Equal((ServerRole.Following, false), (finished.Role, finished.HasForeignLink));
+    }
+
+    [Theory, Engines("MariaDb", "MySql")]
     public async Task A_follower_is_linked_without_a_restart_while_it_applies_a_long_statement(Engine engine)
     {
         await using var servers = await StartAsync(engine, count: 2);
