@@ -2,6 +2,7 @@ using System.Data;
 using System.Data.Common;
 using System.Globalization;
 using System.Net.Sockets;
+using Ham4Db.Core.Determinism;
 
 namespace Ham4Db.ElectionServers;
 
@@ -14,6 +15,9 @@ internal sealed class KeptSession(Func<DbConnection> create, Func<KeptSession, T
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     private DbConnection? _connection;
+
+    /// <summary>How long a call may take if the driver's own timeout does not end it.</summary>
+    public TimeSpan Limit { get; init; } = Timeout.InfiniteTimeSpan;
 
     /// <summary>Reads the state, over a new connection if the old one has ended.</summary>
     public async Task<T> LookAsync<T>(Func<Task<T>> read)
@@ -41,7 +45,7 @@ internal sealed class KeptSession(Func<DbConnection> create, Func<KeptSession, T
         _connection = create();
         try
         {
-            await _connection.OpenAsync();
+            await AwaitAsync(_connection.OpenAsync());
             await (prepare?.Invoke(this) ?? Task.CompletedTask);
         }
         catch
@@ -65,7 +69,9 @@ internal sealed class KeptSession(Func<DbConnection> create, Func<KeptSession, T
 
         try
         {
-            return await ReadAsync(_connection, sql);
+            var reading = ReadAsync(_connection, sql);
+            await AwaitAsync(reading);
+            return await reading;
         }
         catch (SocketException e)
         {
@@ -95,6 +101,25 @@ internal sealed class KeptSession(Func<DbConnection> create, Func<KeptSession, T
     {
         await (_connection?.DisposeAsync() ?? ValueTask.CompletedTask);
         _connection = null;
+    }
+
+    private async Task AwaitAsync(Task call)
+    {
+        if (!await call.EndsWithinAsync(Limit, TimeProvider.System))
+        {
+            _ = DisposeAfterAsync(call, _connection!);
+            _connection = null;
+            throw new IOException("The server has not responded in time.", new TimeoutException());
+        }
+
+        await call;
+    }
+
+    // A busy connection cannot be closed. Its call ends when the server responds or exits, or a later session kills it.
+    private static async Task DisposeAfterAsync(Task call, DbConnection connection)
+    {
+        await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await connection.DisposeAsync();
     }
 
     private static async Task<List<Row>> ReadAsync(DbConnection connection, string sql)

@@ -241,7 +241,11 @@ public sealed partial class MySqlMember
 
             await stopping;
         }
-        catch (MySqlException e) when (e.ErrorCode == MySqlErrorCode.CommandTimeoutExpired)
+        catch (Exception e)
+            when (e
+                    is MySqlException { ErrorCode: MySqlErrorCode.CommandTimeoutExpired }
+                        or IOException { InnerException: TimeoutException }
+            )
         {
             // MySQL's applier waits a minute for the rest of a half-received transaction. A restart is quicker.
             await host.KillAsync();

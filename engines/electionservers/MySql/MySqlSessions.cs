@@ -23,11 +23,14 @@ internal static class MySqlSessions
                     $"SET SESSION sql_log_bin = 0, lock_wait_timeout = {options.TimeoutSeconds}"
                 );
             }
-        );
+        )
+        {
+            Limit = LimitOf(options),
+        };
 
     /// <summary>A session that leaves the agent's own alone.</summary>
     public static KeptSession Brief(MemberOptions options) =>
-        new(() => Create(new(options.ConnectionString), options.TimeoutSeconds));
+        new(() => Create(new(options.ConnectionString), options.TimeoutSeconds)) { Limit = LimitOf(options) };
 
     /// <summary>A session for one commit, which may wait for a replica without a limit.</summary>
     public static KeptSession Waiting(MemberOptions options) =>
@@ -57,6 +60,9 @@ internal static class MySqlSessions
             // It has ended by itself.
         }
     }
+
+    // The driver's timeouts have no effect with TLS on a Unix socket, which MySQL's login needs.
+    private static TimeSpan LimitOf(MemberOptions options) => TimeSpan.FromSeconds(options.TimeoutSeconds + 0.2);
 
     // A timeout closes the socket. The driver's KILL QUERY would let a waiting commit succeed on MariaDB.
     private static MySqlConnection Create(MySqlConnectionStringBuilder settings, int timeoutSeconds)

@@ -128,7 +128,7 @@ public sealed class ContractTests
         primary.Server.Hang();
         follower.Server.Hang();
 
-        await Task.WhenAll(primary.Adapter.SealAsync(), follower.Adapter.SealAsync());
+        await Task.WhenAll(primary.Adapter.SealAsync(), follower.Adapter.SealAsync()).WaitAsync(Patience, Token);
 
         Assert.True(primary.ProcessId != first && follower.ProcessId != second);
         Assert.Equal(ServerRole.Inert, (await LookAsync(primary)).Role);
