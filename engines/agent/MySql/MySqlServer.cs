@@ -11,6 +11,9 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
 
+    // The driver tries this long to cancel a statement that has timed out.
+    private static readonly TimeSpan DriverCancellation = TimeSpan.FromSeconds(2);
+
     public bool IsRunning => DataLock.FindHolder(options.DataFolder).Alive;
 
     public string User => options.ManagerUser.Length > 0 ? options.ManagerUser : Environment.UserName;
@@ -178,14 +181,22 @@ internal sealed class MySqlServer(DatabaseOptions options, CommandRunner runner,
         };
         try
         {
-            await using var connection = new MySqlConnection(settings.ConnectionString);
-            await connection.OpenAsync(cancellationToken);
-            return await ReadRowsAsync(connection, sql, cancellationToken);
+            // The driver's timeouts have no effect with TLS on a socket. Its call then ends when the server does.
+            var limit = options.QueryTimeout + timeout + DriverCancellation;
+            return await ConnectAndReadAsync().WaitAsync(limit, time, CancellationToken.None);
         }
-        catch (Exception e) when (e is MySqlException or IOException or System.Net.Sockets.SocketException)
+        catch (Exception e)
+            when (e is MySqlException or IOException or TimeoutException or System.Net.Sockets.SocketException)
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw new ActionFailedException(e.Message, e);
+        }
+
+        async Task<List<string[]>> ConnectAndReadAsync()
+        {
+            await using var connection = new MySqlConnection(settings.ConnectionString);
+            await connection.OpenAsync(cancellationToken);
+            return await ReadRowsAsync(connection, sql, cancellationToken);
         }
     }
 
