@@ -165,6 +165,7 @@ public static class ServiceRegistration
         services.AddSingleton<FailoverPlanning>();
         services.AddSingleton<AgentVoters>();
         services.AddSingleton<ElectionDriver>();
+        services.AddSingleton<CandidateRelease>();
         services.AddSingleton<ElectedSwitchover>();
         services.AddSingleton<PromotionChecks>();
         services.AddSingleton<OldPrimaryFence>();

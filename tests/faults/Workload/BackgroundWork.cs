@@ -43,6 +43,15 @@ internal sealed class BackgroundWork(Round round, LabFleet fleet, Clients client
             Start("a backup", fleet.Servers[1], backup);
             await Task.Delay(200);
         }
+        if (round.Has(Trait.LockedReplicas))
+        {
+            foreach (var replica in fleet.Servers.Skip(1))
+            {
+                Start("a backup", replica, "FLUSH TABLES WITH READ LOCK; DO SLEEP(19)");
+            }
+
+            await Task.Delay(500);
+        }
         if (round.Has(Trait.ApplyBacklog))
         {
             await StartBacklogAsync(isPostgreSql);

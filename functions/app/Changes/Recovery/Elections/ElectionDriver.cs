@@ -6,7 +6,13 @@ using Ham4Db.Election.Managers;
 namespace Ham4Db.Functions.Changes;
 
 /// <summary>Runs the passes of each cluster's elections, one at a time in this process. It never uses the store.</summary>
-public sealed class ElectionDriver(AgentVoters voters, ReplicationCredentialSource credentials, Random random)
+public sealed class ElectionDriver(
+    AgentVoters voters,
+    ReplicationCredentialSource credentials,
+    CandidateRelease release,
+    TimeProvider time,
+    Random random
+)
 {
     private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(1);
 
@@ -57,6 +63,7 @@ public sealed class ElectionDriver(AgentVoters voters, ReplicationCredentialSour
                 lane.Elected = record.Term;
             }
 
+            await ReleaseStalledAsync(lane, pass.Seen, EngineOf(topology));
             return (decision, pass.Seen);
         }
         finally
@@ -101,6 +108,17 @@ public sealed class ElectionDriver(AgentVoters voters, ReplicationCredentialSour
         return link;
     }
 
+    // The pass waits for this, so that this manager opens no server whose clients it is about to kill.
+    private async Task ReleaseStalledAsync(Lane lane, Survey seen, DatabaseEngine engine)
+    {
+        var isDue = lane.ReleasedAt is not { } last || time.GetElapsedTime(last) > CandidateRelease.Patience;
+        if (isDue && CandidateRelease.FindStalled(seen) is [_, ..] stalled)
+        {
+            await Task.WhenAll(stalled.Select(name => release.ReleaseAsync(AgentVoters.KeyOf(name, engine))));
+            lane.ReleasedAt = time.GetTimestamp();
+        }
+    }
+
     private Lane LaneOf(string clusterId) => _lanes.GetOrAdd(clusterId, _ => new());
 
     private sealed class Lane
@@ -114,5 +132,7 @@ public sealed class ElectionDriver(AgentVoters voters, ReplicationCredentialSour
         public long SeenTerm { get; set; }
 
         public TimeSpan Backoff { get; set; }
+
+        public long? ReleasedAt { get; set; }
     }
 }
