@@ -173,9 +173,10 @@ public static class DesiredStateLearner
         }
 
         // A restart stops replication, and so does the rejoin of a replica that has missed a change of the primary.
+        // Under elections, the agent links a server that has restarted, and a start in between would spoil that link.
         var mayBeInterrupted =
             entry?.Seen is { IsStarted: true } seen
-            && (seen.Restarts != member.Restarts || entry.FormerSource is not null);
+            && ((seen.Restarts != member.Restarts && !member.IsUnderElections) || entry.FormerSource is not null);
 
         // An interrupted promotion can leave the source side on, which blocks the applier of a server without replicas.
         var mayWait =

@@ -184,9 +184,8 @@ public sealed partial class MySqlMember
     private async Task UseOrdinaryAccountAsync(State state)
     {
         var route = RouteOf(state);
-        await _session.ExecuteAsync(
-            $"STOP {Words.Replica}; {Words.ChangeSource} {string.Join(", ", LoginOf(options.ReplicationUser))}"
-        );
+        await StopThreadsAsync();
+        await _session.ExecuteAsync($"{Words.ChangeSource} {string.Join(", ", LoginOf(options.ReplicationUser))}");
         await StartThreadsAsync(route);
     }
 
@@ -233,13 +232,7 @@ public sealed partial class MySqlMember
         Current.RelayLog.Forget();
         try
         {
-            var stopping = _session.ExecuteAsync($"STOP {Words.Replica}");
-            if (!await stopping.EndsWithinAsync(ApplierPatience, TimeProvider.System))
-            {
-                await InterruptAppliersAsync();
-            }
-
-            await stopping;
+            await StopThreadsAsync();
         }
         catch (Exception e)
             when (e
@@ -254,6 +247,17 @@ public sealed partial class MySqlMember
         }
 
         await _session.ExecuteAsync($"SET GLOBAL {Words.ReplicaPlugin}_enabled = OFF");
+    }
+
+    private async Task StopThreadsAsync()
+    {
+        var stopping = _session.ExecuteAsync($"STOP {Words.Replica}");
+        if (!await stopping.EndsWithinAsync(ApplierPatience, TimeProvider.System))
+        {
+            await InterruptAppliersAsync();
+        }
+
+        await stopping;
     }
 
     // An applier stops only after its statement, which can take hours. A restart would begin that statement again.
