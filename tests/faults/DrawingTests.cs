@@ -56,7 +56,7 @@ public sealed class DrawingTests
         Assert.Equal([0, 1, 2, 3], Many.Select(round => round.Placement.Neighbors).Distinct().Order());
         var switchovers = Enumerable.Range(1, 100).Select(seed => RoundDrawer.DrawSwitchover(seed));
         Assert.Equal(
-            Enum.GetValues<Trait>().Except([Trait.LockedReplicas]),
+            Enum.GetValues<Trait>(),
             Many.Concat(switchovers).SelectMany(round => round.Traits).Distinct().Order()
         );
         Assert.Equal(

@@ -46,6 +46,9 @@ internal sealed record Round
     /// <summary>The faults wait until the cluster is protected, and it must be protected again after the last one.</summary>
     public bool IsProtected { get; init; }
 
+    /// <summary>Backups lock every MySQL or MariaDB replica for longer than a failover may take.</summary>
+    public bool LocksReplicas { get; init; }
+
     public bool Has(Trait trait) => Traits.Contains(trait);
 
     public bool Has(FaultKind kind) => Faults.Any(fault => fault.Kind == kind);

@@ -38,7 +38,4 @@ internal enum Trait
 
     /// <summary>PostgreSQL: WAL retention and replication timing have the server's defaults.</summary>
     ServerDefaults,
-
-    /// <summary>Backups lock every replica of a MySQL or MariaDB cluster for longer than a failover may take. It is never drawn.</summary>
-    LockedReplicas,
 }

@@ -43,7 +43,7 @@ internal sealed class BackgroundWork(Round round, LabFleet fleet, Clients client
             Start("a backup", fleet.Servers[1], backup);
             await Task.Delay(200);
         }
-        if (round.Has(Trait.LockedReplicas))
+        if (round.LocksReplicas)
         {
             foreach (var replica in fleet.Servers.Skip(1))
             {
