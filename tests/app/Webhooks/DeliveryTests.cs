@@ -62,10 +62,12 @@ public sealed class DeliveryTests
             && step.GetProperty("endedAt").ValueKind == JsonValueKind.String
         );
         Assert.Equal("", Text((await StepAsync(host, uid, "tell-ops"))!.Value, "error"));
-        Assert.Empty(
-            await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).ToListAsync(ApiHost.Cancellation)
+
+        // The step is recorded first, so that a manager that dies in between does not leave it open.
+        await UntilAsync(async () =>
+            await host.Store.Deliveries.ListQueuedAsync(ApiHost.Cancellation).CountAsync(ApiHost.Cancellation) == 0
+            && (await host.Store.States.GetAsync(await ClusterAsync(host), ApiHost.Cancellation)).Outbox.Count == 0
         );
-        Assert.Empty((await host.Store.States.GetAsync(await ClusterAsync(host), ApiHost.Cancellation)).Outbox);
         Assert.Contains(
             "ham4db_webhook_seconds_count{endpoint=\"ops\",taken=\"yes\"} 1",
             (await host.GetAsync("/metrics")).Text,

@@ -16,8 +16,7 @@ public sealed class DrillTests
     public async Task A_drill_replaces_the_primary_and_switches_back(string engine, string fault)
     {
         await using var lab = await SiteLab.StartAsync(engine, far: 0);
-        var unconfirmed = await Assert.ThrowsAsync<TopologyException>(() => lab.Manager.RunAsync("drill", lab.Name));
-        Assert.Contains("--confirm", unconfirmed.Message, StringComparison.Ordinal);
+        await AwaitReadyAsync(lab);
         Assert.Equal(0, (await lab.GetAsync("jobs")).GetArrayLength());
 
         var report = await lab.Manager.RunAsync("drill", lab.Name, "--fault", fault, "--switch-back", "--confirm");
@@ -36,6 +35,7 @@ public sealed class DrillTests
     public async Task The_agent_undoes_the_fault_when_the_manager_dies(string engine)
     {
         await using var lab = await SiteLab.StartAsync(engine, far: 0);
+        await AwaitReadyAsync(lab);
         var order = new { kind = "drill", confirm = true };
         Assert.StartsWith(
             "200",
@@ -108,6 +108,15 @@ public sealed class DrillTests
         Assert.Equal(2, await lab.AwaitWritesAsync());
         await lab.AwaitAcknowledgersAsync(2, 0, 1, 3);
     }
+
+    // The placement begins a new term, and a drill is refused until every replica has its new link. This changes nothing.
+    private static Task AwaitReadyAsync(SiteLab lab) =>
+        lab.Cluster.WaitAsync("a drill that only needs --confirm", async () =>
+        {
+            var refusal = await Assert.ThrowsAsync<TopologyException>(() => lab.Manager.RunAsync("drill", lab.Name));
+            TestContext.Current.TestOutputHelper!.WriteLine(refusal.Message);
+            return refusal.Message.Contains("Repeat the command with --confirm", StringComparison.Ordinal);
+        });
 
     private static async Task<bool> ListensAsync(IDatabaseServer server)
     {
