@@ -73,6 +73,15 @@ public sealed class Discovery(
         CancellationToken cancellationToken
     )
     {
+        // A PostgreSQL primary lists its standbys by address. Passwords go only to names, so each probe would log a failed login.
+        if (
+            neighbour.IsListedAsReplica
+            && await names.IsJoinedBesideAsync(neighbour.Key, neighbour.NamedBy.Key.Host, cancellationToken)
+        )
+        {
+            return null;
+        }
+
         var outcome = await FindAsync(neighbour.Key, cancellationToken);
         if (outcome.Snapshot is not { } snapshot)
         {

@@ -8,7 +8,13 @@ namespace Ham4Db.Functions.Fleet;
 /// The names that instances are known by (HostnameResolveMethod, MySQLHostnameResolveMethod). What was found out is kept in the store, for all
 /// processes, until it expires; what a name server could not tell, for a minute.
 /// </summary>
-public sealed class HostNames(FleetStore store, INameService names, Ham4DbOptions options, TimeProvider time)
+public sealed class HostNames(
+    FleetStore store,
+    INameService names,
+    OwnMachine machine,
+    Ham4DbOptions options,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan FailureExpiry = TimeSpan.FromMinutes(1);
 
@@ -69,9 +75,40 @@ public sealed class HostNames(FleetStore store, INameService names, Ham4DbOption
             : null;
     }
 
+    /// <summary>Whether an IP address is that of a server that has joined the same cluster as a host.</summary>
+    public async Task<bool> IsJoinedBesideAsync(InstanceKey key, string host, CancellationToken cancellationToken)
+    {
+        var joined = options
+            .Stored.HostsBeside([host])
+            .Select(one => one.Key)
+            .Where(one => one.Port == key.Port)
+            .ToList();
+        if (joined.Count == 0 || joined.Contains(key) || !IPAddress.TryParse(key.Host, out var address))
+        {
+            return false;
+        }
+
+        // Debian resolves this manager's own host to a loopback address.
+        var addresses = await Task.WhenAll(joined.Select(one => TryGetAddressesAsync(one.Host, cancellationToken)));
+        return addresses.Any(own => own.Contains(address))
+            || await machine.FindAsync(key, joined, cancellationToken) is not null;
+    }
+
     /// <summary>Remembers the name of a host.</summary>
     public Task RememberAsync(string host, string name, CancellationToken cancellationToken) =>
         store.HostNames.SaveAsync(new ResolvedName(host, name, time.GetUtcNow() + Expiry), cancellationToken);
+
+    private async Task<IPAddress[]> TryGetAddressesAsync(string host, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await names.GetAddressesAsync(host, cancellationToken);
+        }
+        catch (SocketException)
+        {
+            return [];
+        }
+    }
 
     private bool IsAccepted(string name) =>
         options.RejectHostnameResolvePattern.Length == 0
