@@ -9,6 +9,10 @@ if [ "${1:-}" = faults ]; then
   build tests/faults
   exec dotnet tests/faults/bin/Release/net11.0/Ham4Db.Faults.Tests.dll lab "${@:2}"
 fi
+if [ "${1:-}" = hosts ]; then
+  build tests/production
+  exec dotnet tests/production/bin/Release/net11.0/Ham4Db.Production.Tests.dll "$@"
+fi
 if [ "${1:-}" = simulate ] || [ "${1:-}" = replay ]; then
   build tests/simulation
   exec dotnet tests/simulation/bin/Release/net11.0/Ham4Db.Simulator.Tests.dll "$@"

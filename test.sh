@@ -133,7 +133,7 @@ run_in_lanes() {
   for suite in "${two_at_a_time[@]}"; do start "$suite" 2; done
   for suite in "${alone[@]}"; do start "$suite" 1; done
   wait
-  start production 1 # seven hosts, whose mount namespaces would keep other suites' disks alive
+  start production 1 # hosts, whose mount namespaces would keep other suites' disks alive
   for suite in "${beside_production[@]}"; do start "$suite" 2; done
   wait
   [ $tier != named ] || return 0

@@ -13,7 +13,8 @@ namespace Ham4Db.Bench;
 /// </summary>
 internal static class ScaleBench
 {
-    private const int ClusterSize = 5;
+    public const int ClusterSize = 5;
+
     private const int WritesPerSecond = 10;
 
     private static readonly JsonSerializerOptions Format = new()
@@ -39,10 +40,11 @@ internal static class ScaleBench
         return Environment.ExitCode;
     }
 
-    private static async Task<ScaleResult> MeasureAsync(Product product, int instances, TimeSpan duration, int kills)
-    {
-        await using var fleet = await SimulationProcess.StartAsync(instances, ClusterSize, WritesPerSecond);
-        await using var service = await ServiceProcess.StartAsync(
+    public static Task<SimulationProcess> StartFleetAsync(int instances) =>
+        SimulationProcess.StartAsync(instances, ClusterSize, WritesPerSecond);
+
+    public static Task<ServiceProcess> StartServiceAsync(Product product, SimulationProcess fleet) =>
+        ServiceProcess.StartAsync(
             product,
             new()
             {
@@ -53,6 +55,10 @@ internal static class ScaleBench
                 ["RecoverMasterClusterFilters"] = new[] { "*" },
             }
         );
+
+    /// <returns>How long it has taken.</returns>
+    public static async Task<TimeSpan> UntilFoundAsync(ServiceProcess service, int instances)
+    {
         var watch = Stopwatch.StartNew();
         while (service.CountRows(FleetTables.Directory) is var known && known < instances)
         {
@@ -65,11 +71,19 @@ internal static class ScaleBench
             await Task.Delay(200);
         }
 
-        var found = watch.Elapsed;
+        return watch.Elapsed;
+    }
+
+    private static async Task<ScaleResult> MeasureAsync(Product product, int instances, TimeSpan duration, int kills)
+    {
+        await using var fleet = await StartFleetAsync(instances);
+        await using var service = await StartServiceAsync(product, fleet);
+        var found = await UntilFoundAsync(service, instances);
+
         // What runs often is compiled for speed in the first minute.
         await Task.Delay(duration);
         var (before, cpu) = (await service.ReadMetricsAsync(), service.ProcessorTime);
-        watch.Restart();
+        var watch = Stopwatch.StartNew();
         await Task.Delay(duration);
         var (after, used, took) = (await service.ReadMetricsAsync(), service.ProcessorTime - cpu, watch.Elapsed);
         var probes = after.Sum("ham4db_probe_seconds_count") - before.Sum("ham4db_probe_seconds_count");

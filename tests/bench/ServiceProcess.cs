@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Ham4Db.Bench.Rivals;
+using Ham4Db.Topologies;
 using Microsoft.Data.Sqlite;
 
 namespace Ham4Db.Bench;
@@ -15,6 +17,7 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
     private readonly TaskCompletionSource<Uri> _listens = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Process _process;
     private readonly HttpClient _http = new();
+    private readonly ConcurrentQueue<string> _log = new();
 
     private ServiceProcess(Product product, Dictionary<string, object> options)
     {
@@ -70,6 +73,20 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
 
     public async Task<MetricsPage> ReadMetricsAsync() => new(await _http.GetStringAsync("/metrics"));
 
+    public int CountLogLines(string text) => _log.Count(line => line.Contains(text, StringComparison.Ordinal));
+
+    /// <summary>Lets it run for only a quarter of the time, until it is canceled.</summary>
+    public async Task StarveAsync(CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            ServerLauncher.Signal(_process, ServerLauncher.SignalStop);
+            await Task.Delay(1200, CancellationToken.None);
+            ServerLauncher.Signal(_process, ServerLauncher.SignalContinue);
+            await Task.Delay(400, CancellationToken.None);
+        }
+    }
+
     /// <summary>Turns of orchestrations and entities that it has kept.</summary>
     public long CountDurableOperations() =>
         Count("runtime.db", "SELECT (SELECT count(*) FROM history) + (SELECT count(*) FROM entities)");
@@ -100,6 +117,7 @@ internal sealed partial class ServiceProcess : IAsyncDisposable
 
     private void Read(string? line)
     {
+        _log.Enqueue(line ?? "");
         if (line is not null && AddressPattern().Match(line) is { Success: true } address)
         {
             _listens.TrySetResult(new Uri(address.Value));

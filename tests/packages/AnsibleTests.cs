@@ -13,7 +13,7 @@ public sealed class AnsibleTests : IAsyncLifetime
           pid=$(sed -n 's/^PPid:\s*//p' "/proc/$pid/status")
         done >>"$CALLS.lines"
         case $call in
-          *dpkg-query*) printf '%s installed\n' ham4db ham4db-agent haproxy mariadb-server mariadb-backup; exit ;;
+          *dpkg-query*) printf '%s installed\n' ham4db ham4db-agent haproxy pgbouncer keepalived mariadb-server mariadb-backup; exit ;;
           *"$REFUSED"*) echo "Refused: $* $HAM4DB_JOIN_TOKEN" >&2; exit 1 ;;
           *'token --json') echo '{"token": "secret-host", "manager": "m1:3000"}' ;;
           *'token --manager --json') echo '{"token": "secret-manager", "manager": "m1:3000"}' ;;
@@ -110,11 +110,11 @@ public sealed class AnsibleTests : IAsyncLifetime
     [Fact]
     public async Task A_refusal_stops_every_host_and_is_shown_without_the_token()
     {
-        var run = await PlayAsync(refused: "router");
+        var run = await PlayAsync("refused=router ham4db_router=pgbouncer ham4db_virtual_ip=10.0.0.100");
 
         Assert.NotEqual(0, run.Code);
         Assert.Contains(
-            "Refused: router add shop --haproxy --manager m1:3000 TOKEN",
+            "Refused: router add shop --pgbouncer --manager m1:3000 --virtual-ip 10.0.0.100 TOKEN",
             run.Output,
             StringComparison.Ordinal
         );
@@ -127,14 +127,14 @@ public sealed class AnsibleTests : IAsyncLifetime
     }
 
     // One fork keeps the hosts in order.
-    private Task<ProgramRun> PlayAsync(string refused = "nothing") =>
+    private Task<ProgramRun> PlayAsync(string variables = "refused=nothing") =>
         ProgramRun.OfAsync(
             "ansible-playbook",
             [
                 "-vvv",
                 "--forks=1",
                 $"--inventory={_work.Path}/inventory",
-                $"--extra-vars=refused={refused}",
+                $"--extra-vars={variables}",
                 $"{_work.Path}/playbook.yml",
             ],
             new Dictionary<string, string?> { ["ANSIBLE_HOME"] = _work.Path, ["LC_ALL"] = "C.UTF-8" },

@@ -10,16 +10,17 @@ public sealed class AnsibleTests(Supplies supplies)
     {
         await DebianPackages.NeedAsync("ansible-core");
         using var work = new TemporaryFolder();
-        await using var lab = new Lab(supplies, "mariadb");
-        await lab.AddAsync(["m1", "m2", "db1", "db2", "db3", "lb1"]);
+        await using var lab = new Lab(supplies, "mariadb") { HasEveryRole = true };
+        await lab.AddAsync(["db1", "db2", "db3"]);
         await WriteInventoryAsync(lab, work.Path);
 
         var first = await PlayAsync(work.Path);
         var second = await PlayAsync(work.Path);
 
-        Assert.Contains("changed: [m2]", first, StringComparison.Ordinal);
+        Assert.Contains("changed: [db2]", first, StringComparison.Ordinal);
         Assert.DoesNotContain("changed: [", second, StringComparison.Ordinal);
-        Assert.EndsWith("Protected.", await lab.RunAsync("m2", "ham4db check shop"), StringComparison.Ordinal);
+        Assert.EndsWith("Protected.", await lab.RunAsync("db2", "ham4db check shop"), StringComparison.Ordinal);
+        await lab.RunAsync("db1", $"ip address | grep {Manual.VirtualIp}");
     }
 
     // The hosts run no sshd, so a script takes the place of ssh. Its last two arguments are the host and the command.
@@ -39,13 +40,14 @@ public sealed class AnsibleTests(Supplies supplies)
             $"{folder}/inventory",
             $"""
             [ham4db_managers]
-            m[1:2]
+            db[1:3]
             [ham4db_databases]
             db[1:3]
             [ham4db_routers]
-            lb1
+            db[1:3]
             [all:vars]
             ham4db_cluster=shop
+            ham4db_virtual_ip={Manual.VirtualIp}
             ansible_ssh_executable={folder}/ssh
             ansible_become=false
             ansible_pipelining=true

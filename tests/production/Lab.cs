@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace Ham4Db.Production.Tests;
@@ -13,6 +14,7 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
 
     private readonly List<string> _hosts = [];
+    private readonly ConcurrentDictionary<string, bool> _isAway = [];
 
     public Lab(Supplies supplies, string engine)
         : this(supplies.Folder, engine) { }
@@ -30,6 +32,13 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
             ["m3"] = 23,
             ["lb1"] = 31,
         };
+
+    /// <summary>The database hosts also run the managers and the routers, and know their own names as Debian sets them up.</summary>
+    public bool HasEveryRole { get; init; }
+
+    /// <summary>A host on which a manager runs.</summary>
+    public string Manager =>
+        HasEveryRole ? _hosts.FirstOrDefault(host => !_isAway.GetValueOrDefault(host), "db1") : "m1";
 
     public bool IsPostgreSql => engine == "postgresql";
 
@@ -60,8 +69,14 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
         await ControlAsync("on", clone);
     }
 
-    public Task InstallAsync(string host, string packages = "/mnt") =>
-        RunAsync(host, $"dpkg -i {packages}/{(IsServer(host) ? "ham4db-agent" : "ham4db")}_*.deb; sync -f /");
+    public Task InstallAsync(string host, string packages = "/mnt")
+    {
+        var names =
+            HasEveryRole ? "{ham4db,ham4db-agent}"
+            : IsServer(host) ? "ham4db-agent"
+            : "ham4db";
+        return RunAsync(host, $"dpkg -i {packages}/{names}_*.deb; sync -f /");
+    }
 
     /// <summary>Runs commands that must succeed, and returns what they have printed.</summary>
     public Task<string> RunAsync(string host, string commands) => ControlAsync("run", host, commands);
@@ -81,6 +96,15 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
             IsPostgreSql
                 ? $"cd /; runuser -u postgres -- psql -Atq -v ON_ERROR_STOP=1 shop <<'END'\n{sql}\nEND"
                 : $"mariadb -NB shop <<'END'\n{sql}\nEND"
+        );
+
+    /// <summary>Kills a host's database server.</summary>
+    public Task CrashAsync(string host) =>
+        RunAsync(
+            host,
+            IsPostgreSql
+                ? "kill -9 $(head -1 /var/lib/postgresql/*/main/postmaster.pid)"
+                : "kill -9 $(systemctl show -P MainPID mariadb)"
         );
 
     /// <summary>The value that a setting has on a host's server.</summary>
@@ -105,6 +129,11 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
     /// <summary>Gives hosts.sh a command that must succeed.</summary>
     public async Task<string> ControlAsync(params string[] arguments)
     {
+        foreach (var host in arguments[0] is "off" or "cut" or "on" or "heal" ? arguments[1..] : [])
+        {
+            _isAway[host] = arguments[0] is "off" or "cut";
+        }
+
         var command = TryAsync(arguments);
         await Task.WhenAny(command);
         if (command.IsCanceled)
@@ -145,9 +174,15 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
             await RunAsync(host, ByHand.InstallMySql);
         }
 
+        if (HasEveryRole)
+        {
+            await RunAsync(host, $"echo 127.0.1.1 {host} >/etc/hosts.own; sed -i '1r /etc/hosts.own' /etc/hosts");
+            await RunAsync(host, "systemctl enable --quiet --now haproxy keepalived");
+        }
+
         await RunAsync(
             host,
-            $"cat >/etc/nftables.conf <<'END'\n{Manual.FirewallOf(host)}\nEND\nsystemctl enable --quiet --now nftables"
+            $"cat >/etc/nftables.conf <<'END'\n{Manual.FirewallOf(host, HasEveryRole)}\nEND\nsystemctl enable --quiet --now nftables"
         );
         await InstallAsync(host, packages);
     }
@@ -157,9 +192,9 @@ internal sealed class Lab(string folder, string engine) : IAsyncDisposable
 
     private async Task<string> DescribeAsync()
     {
-        const string Report =
-            "echo \"--- $HOSTNAME\"; journalctl -q -n 15 -u ham4db -u ham4db-agent; journalctl -q -u mysql -u mariadb | grep ERROR | tail -n 5; [ $HOSTNAME != m1 ] || { ham4db status; ham4db recoveries; }";
-        var reports = await Task.WhenAll(_hosts.Select(host => TryAsync("run", host, Report)));
+        var commands =
+            $"echo \"--- $HOSTNAME\"; journalctl -q -n 15 -u ham4db -u ham4db-agent; journalctl -q -n 8 -u keepalived -u 'ham4db-pgbouncer@*'; journalctl -q -u mysql -u mariadb | grep ERROR | tail -n 5; [ $HOSTNAME != {Manager} ] || {{ ham4db status; ham4db recoveries; }}";
+        var reports = await Task.WhenAll(_hosts.Select(host => TryAsync("run", host, commands)));
         return string.Concat(reports.Select(report => report.Output));
     }
 }

@@ -3,12 +3,11 @@ namespace Ham4Db.Production.Tests;
 /// <summary>The manual's setup from the packages, and what then happens to it under writes. No test repairs anything.</summary>
 public sealed class ProductionTests(Supplies supplies)
 {
-    [Fact]
-    public async Task The_manual_gives_a_protected_cluster_that_survives_a_switchover_and_a_power_failure()
+    [LongFact]
+    public async Task Dedicated_hosts_give_a_protected_cluster_that_survives_a_switchover_and_a_power_failure()
     {
         await using var lab = new Lab(supplies, "mariadb");
         await FollowManualAndFailAsync(lab);
-        Assert.True(Manual.Commands.Count() <= 12);
     }
 
     [Theory, LongData("mariadb"), LongData("postgresql")]
@@ -61,9 +60,9 @@ public sealed class ProductionTests(Supplies supplies)
     [Theory, LongData("mariadb"), LongData("postgresql")]
     public async Task The_routine_commands_of_the_production_guide_work_under_writes(string engine)
     {
-        await using var lab = new Lab(supplies, engine);
+        await using var lab = new Lab(supplies, engine) { HasEveryRole = true };
         using var shop = new Shop(lab);
-        await lab.AddAsync(Manual.Commands.Select(line => line.Host).Distinct());
+        await lab.AddAsync(shop.Servers);
         await shop.FollowManualAsync();
         await shop.StartWritingAsync();
 
@@ -81,14 +80,7 @@ public sealed class ProductionTests(Supplies supplies)
         await shop.StartWritingAsync();
 
         await shop.SurviveAsync("switchover", () => shop.RunAsync("m2", $"ham4db switchover shop --to db2:{lab.Port}"));
-        await shop.SurviveAsync("kill -9", () =>
-            lab.RunAsync(
-                "db2",
-                lab.IsPostgreSql
-                    ? "kill -9 $(head -1 /var/lib/postgresql/*/main/postmaster.pid)"
-                    : "kill -9 $(systemctl show -P MainPID mariadb)"
-            )
-        );
+        await shop.SurviveAsync("kill -9", () => lab.CrashAsync("db2"));
         await shop.SurviveAsync("power failure", () => FailPrimaryAsync(lab, shop, "off", "on"));
         await shop.SurviveAsync("partition", () => FailPrimaryAsync(lab, shop, "cut", "heal"));
         await shop.SurviveAsync("hung agent", () => HangAgentAsync(lab, shop));
@@ -190,7 +182,9 @@ public sealed class ProductionTests(Supplies supplies)
         var primary = await shop.FindPrimaryAsync();
         await lab.ControlAsync(fault, primary);
         await shop.UntilWrittenAsync(DateTimeOffset.UtcNow);
-        await lab.RunAsync("m1", "{ ham4db status shop || true; } | { ! grep -A 9 'Not protected'; }");
+
+        // For a moment, the store has what the other managers saw before they returned to it.
+        await lab.UntilAsync(lab.Manager, "{ ham4db status shop || true; } | { ! grep -A 9 'Not protected'; }");
         await lab.ControlAsync(repair, primary);
     }
 

@@ -5,7 +5,7 @@ using Ham4Db.Topologies;
 
 namespace Ham4Db.Production.Tests;
 
-/// <summary>The manual's cluster, and an application that keeps writing to it through HAProxy.</summary>
+/// <summary>The manual's cluster, and an application that keeps writing to it through its router.</summary>
 internal sealed partial class Shop(Lab lab) : IDisposable
 {
     private readonly TemporaryFolder _work = new();
@@ -17,6 +17,11 @@ internal sealed partial class Shop(Lab lab) : IDisposable
 
     /// <summary>The application sets no timeouts, like most. It then cannot survive the loss of its router.</summary>
     public bool WaitsForever { get; init; }
+
+    /// <summary>haproxy or pgbouncer.</summary>
+    public string Router { get; init; } = "haproxy";
+
+    public int RouterPort => Router == "pgbouncer" ? 6432 : 5000;
 
     /// <summary>The password of the account shop.</summary>
     public string Password
@@ -59,11 +64,10 @@ internal sealed partial class Shop(Lab lab) : IDisposable
     public async Task FollowManualAsync(string skips = "")
     {
         var last = "";
-        foreach (
-            var (host, command) in Manual.Commands.Where(line => lab.Hosts.Contains(line.Host) && line.Command != skips)
-        )
+        var commands = lab.HasEveryRole ? Manual.ThreeHosts : Manual.Commands;
+        foreach (var (host, command) in commands.Where(line => lab.Hosts.Contains(line.Host) && line.Command != skips))
         {
-            last = await RunAsync(host, command);
+            last = await RunAsync(host, command.Replace("--haproxy", $"--{Router}", StringComparison.Ordinal));
         }
 
         Assert.EndsWith("Protected.", last, StringComparison.Ordinal);
@@ -101,8 +105,8 @@ internal sealed partial class Shop(Lab lab) : IDisposable
     /// <param name="addresses">Where it tries to write; the router if there are none.</param>
     public async Task StartWritingAsync(params string[] addresses)
     {
-        var port = addresses.Length == 0 ? 5000 : lab.Port;
-        var targets = string.Join(' ', addresses.DefaultIfEmpty("10.0.0.31"));
+        var port = addresses.Length == 0 ? RouterPort : lab.Port;
+        var targets = string.Join(' ', addresses.DefaultIfEmpty(lab.HasEveryRole ? Manual.VirtualIp : "10.0.0.31"));
         var (connectSeconds, insertSeconds) = WaitsForever ? (0, 0) : (3, 15);
         var client = lab.IsPostgreSql
             ? $"psql -Atq postgresql://shop:{Password}@$address:{port}/shop?connect_timeout={connectSeconds} -c"
@@ -130,7 +134,7 @@ internal sealed partial class Shop(Lab lab) : IDisposable
 
     public async Task<string> FindPrimaryAsync()
     {
-        using var clusters = JsonDocument.Parse(await lab.RunAsync("m1", "ham4db topology shop --json"));
+        using var clusters = JsonDocument.Parse(await lab.RunAsync(lab.Manager, "ham4db topology shop --json"));
         return clusters.RootElement.GetProperty("cluster").GetProperty("name").GetString()!.Split(':')[0];
     }
 
@@ -140,12 +144,15 @@ internal sealed partial class Shop(Lab lab) : IDisposable
         var began = DateTimeOffset.UtcNow;
         await act();
         await UntilWrittenAsync(DateTimeOffset.UtcNow);
-        await lab.UntilAsync(
-            "m1",
-            $"status=$(ham4db status); echo \"$status\"; grep -q '{Servers.Count} instances: all healthy' <<<$status; grep -qE '{verdict}' <<<$status"
-        );
+        await UntilWholeAsync(verdict);
         await AssertCompleteAsync(name, began);
     }
+
+    public Task UntilWholeAsync(string verdict = "Protected: 1 of 1") =>
+        lab.UntilAsync(
+            lab.Manager,
+            $"status=$(ham4db status); echo \"$status\"; grep -q '{Servers.Count} instances: all healthy' <<<$status; grep -qE '{verdict}' <<<$status"
+        );
 
     /// <summary>Waits until every server has every acknowledged row, and says how long writes have stopped since a time.</summary>
     public async Task AssertCompleteAsync(string name, DateTimeOffset began)
@@ -175,7 +182,7 @@ internal sealed partial class Shop(Lab lab) : IDisposable
         {
             if (waited.Elapsed > TimeSpan.FromMinutes(3))
             {
-                Assert.Fail($"No insert is acknowledged.\n{await lab.RunAsync("m1", "ham4db status || true")}");
+                Assert.Fail($"No insert is acknowledged.\n{await lab.RunAsync(lab.Manager, "ham4db status || true")}");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(250), TestContext.Current.CancellationToken);
@@ -190,7 +197,7 @@ internal sealed partial class Shop(Lab lab) : IDisposable
         _work.Dispose();
     }
 
-    private static void Say(string text) => TestContext.Current.TestOutputHelper!.WriteLine(text);
+    private static void Say(string text) => TestContext.Current.TestOutputHelper?.WriteLine(text);
 
     private async Task<List<long>> ReadAcknowledgedAsync()
     {

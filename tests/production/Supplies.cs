@@ -27,6 +27,9 @@ public sealed class Supplies : IAsyncLifetime
 
     public string Share => Path.Combine(Folder, "share");
 
+    /// <summary>The Debian packages that the hosts have beside MariaDB and the routers; null for those of the tests.</summary>
+    public string? Programs { get; init; }
+
     private static string Runtime =>
         RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "linux-arm64" : "linux-x64";
 
@@ -40,11 +43,8 @@ public sealed class Supplies : IAsyncLifetime
             cp {packages}/*_$(dpkg --print-architecture).deb {Share}
             """
         );
-        await AddImageAsync(
-            Folder,
-            "trixie",
-            LongMatrix.IsWanted ? $"postgresql pgbackrest sqlite3 python3 curl {Applications} {Patroni}" : ""
-        );
+        var forLongTests = $"postgresql pgbouncer pgbackrest sqlite3 python3 curl {Applications} {Patroni}";
+        await AddImageAsync(Folder, "trixie", Programs ?? (LongMatrix.IsWanted ? forLongTests : ""));
     }
 
     /// <returns>The directory of hosts with Debian 12.</returns>

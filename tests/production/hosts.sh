@@ -22,13 +22,13 @@ confined=(setpriv --bounding-set -sys_time,-sys_module,-sys_rawio,-syslog,-mknod
 plain=(env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive)
 
 do_image() {
-  local packages=systemd,systemd-sysv,dbus,iproute2,procps,nftables,passwd,openssl,libstdc++6,haproxy,${*:3}
+  local packages=systemd,systemd-sysv,dbus,iproute2,procps,nftables,passwd,openssl,libstdc++6,haproxy,keepalived,${*:3}
   apt-config dump Acquire >"$lab/apt.conf"
   unshare --mount mmdebstrap --quiet --variant=apt --include="${packages// /,}" --aptopt="$lab/apt.conf" \
     --aptopt='APT::Install-Recommends "false"' --dpkgopt=force-unsafe-io \
     --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' "$2" "$image" "$1"
   truncate --size 0 "$image/etc/machine-id" "$image/etc/resolv.conf"
-  rm -f "$image"/etc/systemd/system/multi-user.target.wants/{apache2,etcd,haproxy,mariadb,mediawiki-jobrunner,postgresql}.service
+  rm -f "$image"/etc/systemd/system/multi-user.target.wants/{apache2,etcd,haproxy,keepalived,mariadb,mediawiki-jobrunner,pgbouncer,postgresql}.service
   rm -f "$image"/etc/systemd/system/timers.target.wants/*
   # Each host initializes its own PostgreSQL, as an installation would.
   rm -rf "$image"/etc/postgresql/* "$image"/var/lib/postgresql/*
@@ -113,7 +113,7 @@ do_init() {
   mount --bind -o ro "$lab/share" mnt
   mount --bind "$lab/nfs" srv
   echo "$1" >etc/hostname
-  { echo '127.0.0.1 localhost'; cat "$lab/names"; } >etc/hosts
+  { echo '127.0.0.1 localhost'; cat etc/hosts.own 2>/dev/null || true; cat "$lab/names"; } >etc/hosts
   mount -t proc proc proc
   mount --bind -o ro proc/sys proc/sys
   # Unlike the others, these settings belong to the host's own network namespace.

@@ -1,4 +1,5 @@
 using Ham4Db.Agent.Protocol;
+using Ham4Db.Engines.Shared.Joining;
 
 namespace Ham4Db.Agent.Joining;
 
@@ -47,6 +48,28 @@ internal static class PostgreSqlAccounts
     /// <summary>The same for a server that may have the owner with an older password.</summary>
     public static IEnumerable<string> RestoreDatabase(SetupRequest request) =>
         AddDatabase(request).Append($"ALTER ROLE {Quote(request.Owner.User)} LOGIN {Identify(request.Owner)}");
+
+    /// <summary>PgBouncer's role and its view. The role owns nothing, so it cannot steer what the superuser runs here.</summary>
+    public static IEnumerable<string> AddPooler(Login login)
+    {
+        const string Name = PoolerAccount.Name;
+        const string Admitted =
+            "rolcanlogin AND NOT rolsuper AND NOT rolreplication AND rolname !~ '^ham4db_' AND (rolvaliduntil IS NULL OR rolvaliduntil > now())";
+        return
+        [
+            Create(Name, ""),
+            $"ALTER ROLE {Name} LOGIN {Identify(login)}",
+            $"SELECT 'CREATE DATABASE {Name} TEMPLATE template0' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '{Name}') \\gexec",
+            $"ALTER DATABASE {Name} OWNER TO CURRENT_USER",
+            $"\\connect {Name}",
+            "SET search_path = pg_catalog",
+            "BEGIN",
+            "REVOKE CREATE ON SCHEMA public FROM PUBLIC",
+            $"CREATE OR REPLACE VIEW {PoolerAccount.Logins} WITH (security_barrier) AS SELECT rolname, rolpassword FROM pg_authid WHERE {Admitted}",
+            $"GRANT SELECT ON {PoolerAccount.Logins} TO {Name}",
+            "COMMIT",
+        ];
+    }
 
     private static string[] Disable(Login login) =>
         [Create(login.User, ""), $"ALTER ROLE {Quote(login.User)} NOLOGIN NOSUPERUSER PASSWORD NULL"];

@@ -6,6 +6,7 @@ using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.PostgreSql;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Engines.Shared.Accounts;
+using Ham4Db.Engines.Shared.Joining;
 
 namespace Ham4Db.Agent.Joining;
 
@@ -117,6 +118,9 @@ internal sealed class PostgreSqlSetup(AgentOptions options, DatabasePrograms pro
                 return await Chosen.PreviewAsync(request.Chosen);
             case SetupStep.SetupApplySettings:
                 await Chosen.ApplyAsync(request.Chosen ?? new());
+                break;
+            case SetupStep.SetupAddDatabase when request.Database == PoolerAccount.Name:
+                await _sql.QueryAsync(PostgreSqlAccounts.AddPooler(request.Owner));
                 break;
             case SetupStep.SetupAddDatabase:
                 await AddDatabaseAsync(request);

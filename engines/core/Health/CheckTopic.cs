@@ -42,6 +42,9 @@ public static class CheckTopic
     /// <summary>Whether all managers are running.</summary>
     public const string Managers = "managers";
 
+    /// <summary>Whether a manager has enough processor time.</summary>
+    public const string Load = "load";
+
     /// <summary>Whether a certificate of a manager or an agent is about to expire.</summary>
     public const string Certificates = "certificates";
 

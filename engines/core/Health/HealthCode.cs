@@ -29,6 +29,7 @@ internal static class HealthCode
     public const string RouterProblem = "router-problem";
     public const string AgentProblem = "agent-problem";
     public const string ManagerMissing = "manager-missing";
+    public const string ManagerOverloaded = "manager-overloaded";
     public const string CertificateExpiring = "certificate-expiring";
     public const string FailoverHeld = "failover-held";
     public const string DiskFilling = "disk-filling";

@@ -15,6 +15,7 @@ public static class HealthVerdict
         [CheckTopic.Disk] = HealthCode.DiskFilling,
         [CheckTopic.Agents] = HealthCode.AgentProblem,
         [CheckTopic.Managers] = HealthCode.ManagerMissing,
+        [CheckTopic.Load] = HealthCode.ManagerOverloaded,
         [CheckTopic.Certificates] = HealthCode.CertificateExpiring,
     };
 
@@ -224,7 +225,7 @@ public static class HealthVerdict
                 CodeOfTopic[line.Topic],
                 IsRouterWithoutWriter(line, facts) ? HealthState.Down : HealthState.AtRisk,
                 line.Description,
-                line.Topic is CheckTopic.Agents or CheckTopic.Managers
+                line.Topic is CheckTopic.Agents or CheckTopic.Managers or CheckTopic.Load
                     ? line.Fix
                     : $"ham4db check {facts.Topology.ClusterId}"
             ));

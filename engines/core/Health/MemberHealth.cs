@@ -167,6 +167,12 @@ public static class MemberHealth
     public static bool IsExcused(ClusterMember member) =>
         member.InMaintenance || member.Downtime is { Reason: not Downtime.LostInRecovery };
 
+    /// <summary>Whether a host's server is down as planned, which also explains a missing manager or router there.</summary>
+    public static bool IsHostExcused(ClusterTopology topology, string host) =>
+        topology.Members.Values.Any(member =>
+            IsExcused(member) && member.Key.Host.Equals(host, StringComparison.OrdinalIgnoreCase)
+        );
+
     internal static bool Replicates(ClusterTopology topology, ClusterMember member)
     {
         if (member.Snapshot.GroupName.Length > 0)

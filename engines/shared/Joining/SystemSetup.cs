@@ -129,8 +129,8 @@ internal static class SystemSetup
         }
     }
 
-    // .NET would look in the working directory first, which may belong to another account.
-    private static string? Find(string program) =>
+    /// <summary>A program's path. .NET would look in the working directory first, which may belong to another account.</summary>
+    public static string? Find(string program) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "/usr/sbin:/usr/bin:/sbin:/bin")
             .Split(Path.PathSeparator)
             .Select(folder => Path.Combine(folder, program))

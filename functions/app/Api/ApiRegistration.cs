@@ -145,6 +145,7 @@ public static class ApiRegistration
             .AddEndpoints<RebuildEndpoints>()
             .AddEndpoints<ExportEndpoints>()
             .AddEndpoints<JoinEndpoints>()
+            .AddEndpoints<RouterJoinEndpoints>()
             .AddEndpoints<HostEndpoints>()
             .AddEndpoints<SetupEndpoints>()
             .AddEndpoints<PauseEndpoints>()

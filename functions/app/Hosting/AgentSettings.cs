@@ -15,8 +15,7 @@ public static class AgentSettings
             CertificateFile = options.AgentCertFile,
             KeyFile = options.AgentKeyFile,
             AuthorityFile = options.AgentCAFile,
-            PublicKeyOf = host =>
-                options.Stored.FindHost(host) is { IsManager: false } joined ? joined.PublicKey : null,
+            PublicKeyOf = host => options.Stored.FindHost(host)?.PublicKey,
             RefusalFor = agent => allowed.Refuse(agent.Host, agent.Port),
             Resolve = async (host, port, cancellationToken) =>
                 await allowed.ResolveAllowedAsync(host, port, cancellationToken),

@@ -25,6 +25,7 @@ public static class ManagerServices
             .AddHam4Db(configuration)
             .AddHostedService<RecoveryWarmup>()
             .AddHostedService<ManagerDeparture>()
+            .AddHostedService<DelayMeter>()
             .AddOpenTelemetryExport(settings)
             .AddLogging(log)
             .AddSingleton<RecentLog>()

@@ -19,6 +19,7 @@ internal static class PublishingRegistration
             .AddSingleton<RouterHolds>()
             .AddSingleton<RouterReach>()
             .AddSingleton<RouterWatch>()
+            .AddSingleton<VirtualIpWatch>()
             .AddSingleton<PrimaryAnnouncer>()
             .AddSingleton(provider => new PrimaryPublication(
                 provider.GetRequiredService<KeyValuePublisher>(),

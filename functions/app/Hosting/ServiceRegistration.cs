@@ -145,6 +145,8 @@ public static class ServiceRegistration
         services.AddSingleton<Leadership>();
         services.TryAddSingleton<PortCheck>();
         services.AddSingleton<KnownManagers>();
+        services.AddSingleton<LocalPrimary>();
+        services.AddSingleton<OwnDelay>();
         services.AddSingleton<AlertPrecedence>();
         services.AddHostedService<ManagerExitWatch>();
         services.AddSingleton<RecoveryTimeline>();

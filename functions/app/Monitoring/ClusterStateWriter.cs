@@ -17,6 +17,7 @@ public sealed class ClusterStateWriter(
     ElectionWatch elections,
     ElectionCharter charter,
     OwnParts parts,
+    VirtualIpWatch virtualIps,
     FleetStore store,
     ManagerHeartbeats managers,
     Ham4DbOptions options,
@@ -64,7 +65,9 @@ public sealed class ClusterStateWriter(
                 .. access.FailuresOf(topology),
                 .. disks.FindingsOf(topology),
                 .. parts.Check(topology),
-                .. await RouterFindings.ReadAsync(store, options, cluster.Id, cancellationToken),
+                .. parts.CheckLoad(cluster.Id),
+                .. await RouterFindings.ReadAsync(store, options, topology, cancellationToken),
+                .. virtualIps.Check(topology),
             ],
             Setups = setups.SetupsOf(topology),
         };

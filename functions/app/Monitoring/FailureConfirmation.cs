@@ -1,6 +1,7 @@
 using Ham4Db.Core.Analysis;
 using Ham4Db.Core.Ports;
 using Ham4Db.Functions.Changes;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Monitoring;
 
@@ -12,6 +13,7 @@ public sealed class FailureConfirmation(
     OutageEvidence outages,
     ClusterEvaluation evaluation,
     EngineRegistry engines,
+    OwnDelay delay,
     TimeProvider time
 )
 {
@@ -136,7 +138,7 @@ public sealed class FailureConfirmation(
     )
     {
         var asked = time.GetSteadyNow();
-        var answer = await engines.For(source.Key).PingAsync(source.Key, timeout, cancellationToken);
+        var answer = await engines.For(source.Key).PingAsync(source.Key, delay.Allow(timeout), cancellationToken);
         source.NotePing(answer, asked);
         return answer;
     }

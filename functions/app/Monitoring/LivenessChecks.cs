@@ -15,6 +15,7 @@ public sealed class LivenessChecks(
     ServiceMetrics metrics,
     PingInterval interval,
     RoundLimit rounds,
+    OwnDelay delay,
     TimeProvider time
 )
 {
@@ -70,14 +71,17 @@ public sealed class LivenessChecks(
         while (true)
         {
             var (asked, since) = (time.GetSteadyNow(), time.GetUtcNow());
-            var timeout = instance.Member.Allow(FailureConfirmation.PingTimeout);
+            var timeout = delay.Allow(instance.Member.Allow(FailureConfirmation.PingTimeout));
 
             // An engine that waits longer than it was asked to must not look like a stall of this process.
             timeout = timeout > engine.ShortestTimeout ? timeout : engine.ShortestTimeout;
             var answer = await engine.PingAsync(instance.Key, timeout, cancellationToken);
             var took = time.GetSteadyNow() - asked;
             metrics.Asked(answer.IsAlive, took);
-            if (answer.Failure is { Kind: ProbeFailureKind.Timeout } && instance.IsLocalStall(took, timeout))
+            if (
+                answer.Failure is { Kind: ProbeFailureKind.Timeout }
+                && (delay.Outgrows(timeout) || instance.IsLocalStall(took, timeout))
+            )
             {
                 continue;
             }

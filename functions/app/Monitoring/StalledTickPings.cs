@@ -11,6 +11,7 @@ public sealed class StalledTickPings(
     EngineRegistry engines,
     ThisManager self,
     PingInterval interval,
+    OwnDelay delay,
     TimeProvider time
 )
 {
@@ -46,7 +47,7 @@ public sealed class StalledTickPings(
             var answer = await engine.PingAsync(primary.Key, timeout, cancellationToken);
 
             // A slow response to an overloaded manager is no outage.
-            if (IsStalled() && time.GetSteadyNow() - asked < timeout * 2)
+            if (IsStalled() && !delay.IsHigh && time.GetSteadyNow() - asked < timeout * 2)
             {
                 primary.NotePing(answer, asked);
             }

@@ -8,5 +8,7 @@ internal sealed record ManagerModel(
     bool IsLead,
     string Version,
     DateTimeOffset SeenAt,
-    bool IsDiskFull = false
+    bool IsDiskFull = false,
+    bool IsOverloaded = false,
+    int Clusters = 0
 );

@@ -1,4 +1,6 @@
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Monitoring;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Ham4Db.Functions.Tests.Monitoring;
@@ -40,7 +42,7 @@ public sealed class LargeFleetTests
     public async Task Regular_probes_give_way_to_a_failover_for_two_seconds_unless_they_have_waited_long()
     {
         var (time, others) = (new FakeTimeProvider(), new TaskCompletionSource());
-        var limit = new RoundLimit(time);
+        var limit = new RoundLimit(new(time, NullLogger<OwnDelay>.Instance), time);
         var running = Task.WhenAll(
             Enumerable.Range(0, 8).Select(_ => limit.TryRunAsync(ticksWaited: 0, () => others.Task))
         );

@@ -127,7 +127,7 @@ internal sealed class AgentRegistration(
 
     // A joined server has no account for the manager until "create" or "protect", which then discover it.
     private bool IsLeftToSetup(AgentRecord agent) =>
-        options.Stored.FindHost(agent.Report.Address) is { IsManager: false, Key.Engine: not DatabaseEngine.OpenGauss };
+        options.Stored.FindHost(agent.Report.Address) is { Key.Engine: not DatabaseEngine.OpenGauss };
 
     private async Task NotifyAsync(AgentRecord present, AgentRecord? before, Caller caller)
     {

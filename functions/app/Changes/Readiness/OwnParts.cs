@@ -12,6 +12,7 @@ public sealed class OwnParts(
     ManagerHeartbeats managers,
     OwnCertificates certificates,
     Lockouts lockouts,
+    OwnDelay delay,
     FleetStore store,
     Ham4DbOptions options,
     TimeProvider time
@@ -27,16 +28,34 @@ public sealed class OwnParts(
     /// <summary>The findings that concern a cluster. They are warnings, because a failover can work despite them.</summary>
     public IEnumerable<CheckLine> Check(ClusterTopology topology) =>
         CheckResumption(topology)
-            .Concat(CheckManagers())
+            .Concat(CheckManagers(topology))
             .Concat(
                 topology.Members.Values.OrderBy(member => member.Key).SelectMany(member => CheckAgent(topology, member))
             );
+
+    /// <summary>This manager's overload, for one of the clusters that it monitors.</summary>
+    public IEnumerable<CheckLine> CheckLoad(string clusterId)
+    {
+        if (delay.IsReportedBy(clusterId))
+        {
+            yield return new(
+                CheckTopic.Load,
+                CheckStatus.Warn,
+                $"The manager {managers.ProcessName} is short of processor time, so it notices a silent server later. Give it more, or add a manager.",
+                ShowManagers
+            );
+        }
+    }
 
     private static CheckLine AgentProblem(string description, InstanceKey key) =>
         new(CheckTopic.Agents, CheckStatus.Warn, description, ShowAgents, key);
 
     private static bool IsAfterCopies(SetupTask step) =>
         step.Kind is SetupTaskKind.DropAccounts or SetupTaskKind.Durability or SetupTaskKind.Verify;
+
+    private static bool IsDownAsPlanned(ManagerRecord manager, ClusterTopology topology) =>
+        Uri.TryCreate(manager.Address, UriKind.Absolute, out var url)
+        && MemberHealth.IsHostExcused(topology, url.IdnHost);
 
     // No certificate outlasts its CA, so renewing one would not help then.
     private CheckLine Expiring(string certificate, DateTimeOffset expiry, InstanceKey? key)
@@ -94,7 +113,7 @@ public sealed class OwnParts(
         );
     }
 
-    private IEnumerable<CheckLine> CheckManagers()
+    private IEnumerable<CheckLine> CheckManagers(ClusterTopology topology)
     {
         if (store.IsInMemory)
         {
@@ -105,7 +124,7 @@ public sealed class OwnParts(
                 ShowManagers
             );
         }
-        foreach (var manager in managers.Missing)
+        foreach (var manager in managers.Missing.Where(manager => !IsDownAsPlanned(manager, topology)))
         {
             yield return new(
                 CheckTopic.Managers,

@@ -23,7 +23,8 @@ internal sealed class StoredSettings
     {
         Clusters = clusters;
         _authorityFile = authorityFile;
-        _hosts = hosts.ToDictionary(host => host.Name, StringComparer.OrdinalIgnoreCase);
+        Hosts = hosts;
+        _hosts = hosts.Where(host => !host.IsManager).ToDictionary(host => host.Name, StringComparer.OrdinalIgnoreCase);
         foreach (var cluster in clusters)
         {
             var accounts = decrypt(cluster.Accounts);
@@ -43,11 +44,14 @@ internal sealed class StoredSettings
 
     public static StoredSettings None { get; } = new([], [], _ => null, "", "");
 
-    public IReadOnlyCollection<JoinedHost> Hosts => _hosts.Values;
+    /// <summary>The database hosts and the managers.</summary>
+    public IReadOnlyList<JoinedHost> Hosts { get; }
 
     public IReadOnlyList<ManagedCluster> Clusters { get; }
 
     public IReadOnlyList<HAProxyAdmin> Routers { get; }
+
+    public IReadOnlyList<PgBouncerAdmin> Poolers { get; init; } = [];
 
     public static HAProxyAdmin AdminOf(string cluster, JoinedRouter router, string authorityFile, string managerFile) =>
         new()
@@ -61,7 +65,11 @@ internal sealed class StoredSettings
             Fingerprint = router.Fingerprint,
         };
 
+    /// <summary>The database host of this name.</summary>
     public JoinedHost? FindHost(string name) => _hosts.GetValueOrDefault(name);
+
+    public JoinedHost? FindManager(string name) =>
+        Hosts.FirstOrDefault(host => host.IsManager && host.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     public ManagedCluster? FindCluster(string name) => Clusters.FirstOrDefault(cluster => cluster.Name == name);
 
@@ -78,6 +86,8 @@ internal sealed class StoredSettings
         [.. HostsBeside(FindCluster(cluster)?.Hosts ?? []).Select(host => host.Key)];
 
     public ManagedCluster? ClusterOf(string host) => _members.GetValueOrDefault(host).Cluster;
+
+    public ManagedCluster? ClusterOf(ClusterTopology topology) => MemberOf(topology).Cluster;
 
     /// <summary>Passwords go only to the server that a host has joined with, never to another port there.</summary>
     public ClusterAccounts? AccountsOf(InstanceKey key) => MemberAt(key).Accounts;

@@ -15,6 +15,8 @@ public sealed class ManagerHeartbeats(
     SharedKeys keys,
     DataDiskCheck disk,
     KnownManagers known,
+    LocalPrimary localPrimary,
+    OwnDelay delay,
     ShardLeaseMonitor leases,
     Ham4DbOptions options,
     TimeProvider time,
@@ -191,6 +193,19 @@ public sealed class ManagerHeartbeats(
     public bool IsLeftByOthers(int shard) =>
         Living.Any(manager => manager.Name != Name && manager.OutOfReach.Contains(shard));
 
+    /// <summary>Whether this manager's host runs a primary of a shard, and a manager that is better placed could take it.</summary>
+    public bool PrefersOthers(int shard) =>
+        localPrimary.ShardAmong(leases.Count) == shard
+        && Working.Any(manager =>
+            manager.Address != self.Address
+            && manager.ShardOfLocalPrimary != shard
+            && !manager.OutOfReach.Contains(shard)
+        );
+
+    /// <summary>Whether another manager's host runs a primary of a shard.</summary>
+    public bool IsAvoidedByOthers(int shard) =>
+        Living.Any(manager => manager.Name != Name && manager.ShardOfLocalPrimary == shard);
+
     /// <summary>Says that this manager ends. What it did others need not wait for.</summary>
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
@@ -304,9 +319,11 @@ public sealed class ManagerHeartbeats(
                 HoldsElections = true,
                 Running = Math.Max(1, Living.Count),
                 IsDiskFull = _isDiskFull,
+                IsOverloaded = delay.IsLasting,
                 Settings = keys.Digests,
                 ExpiringCertificates = certificates.FindExpiring(),
                 Version = typeof(ManagerHeartbeats).Assembly.GetName().Version?.ToString(3) ?? "",
+                ShardOfLocalPrimary = localPrimary.ShardAmong(leases.Count),
                 OutOfReach = [.. _outOfReach.Keys.Order()],
             };
         }

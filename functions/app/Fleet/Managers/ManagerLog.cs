@@ -64,4 +64,14 @@ internal static partial class ManagerLog
         "Manager {Name} has closed its port; the other managers take over its shards"
     )]
     public static partial void Exited(ILogger logger, string name);
+
+    [LoggerMessage(
+        3971,
+        LogLevel.Warning,
+        "This manager is short of processor time. It probes less often, and waits longer before it takes a server for silent"
+    )]
+    public static partial void Overloaded(ILogger logger);
+
+    [LoggerMessage(3972, LogLevel.Information, "This manager has enough processor time again")]
+    public static partial void Relieved(ILogger logger);
 }

@@ -52,7 +52,7 @@ public sealed class FleetStore
         Routes = new(store);
         Restarts = new(store, FleetTables.Restarts);
         Jobs = new(store, FleetTables.Jobs);
-        Hosts = new(store, FleetTables.Hosts);
+        Hosts = new(store);
         Setups = new(store, FleetTables.Setups);
         SettingsChanges = new(store, FleetTables.SettingsChanges);
         PrimaryEndpoints = new(store);
@@ -183,7 +183,7 @@ public sealed class FleetStore
     public TypedTable<Job> Jobs { get; }
 
     /// <summary>The joined hosts by name, including removed ones.</summary>
-    public TypedTable<JoinedHost> Hosts { get; }
+    public HostRepository Hosts { get; }
 
     /// <summary>The clusters that were set up on joined hosts, by name.</summary>
     public TypedTable<ManagedCluster> Setups { get; }

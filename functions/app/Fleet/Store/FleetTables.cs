@@ -82,7 +82,7 @@ public static class FleetTables
     /// <summary>Where writes go, a <see cref="ClusterRoute"/> each: partition <see cref="Routes"/>, row the cluster.</summary>
     public const string Routes = "routes";
 
-    /// <summary>Joined hosts: partition <see cref="Hosts"/>, row the host's name.</summary>
+    /// <summary>Joined hosts: partition <see cref="Hosts"/>, or another for a host's second role; row the host's name.</summary>
     public const string Hosts = "hosts";
 
     /// <summary>Clusters that were set up by command: partition <see cref="Setups"/>, row the cluster's name.</summary>

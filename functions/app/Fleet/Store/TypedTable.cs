@@ -99,11 +99,19 @@ public class TypedTable<T>(ITableStore store, string name)
 
     /// <summary>Creates or changes a row. The change is applied again if another writer was faster.</summary>
     /// <returns>The result of the change; null, which stores nothing, if it does not apply.</returns>
-    public async Task<T?> ChangeAsync(string key, Func<T?, T?> change, CancellationToken cancellationToken)
+    public Task<T?> ChangeAsync(string key, Func<T?, T?> change, CancellationToken cancellationToken) =>
+        ChangeAsync(name, key, change, cancellationToken);
+
+    internal async Task<T?> ChangeAsync(
+        string partition,
+        string key,
+        Func<T?, T?> change,
+        CancellationToken cancellationToken
+    )
     {
         while (true)
         {
-            var row = await FindRowAsync(key, cancellationToken);
+            var row = await FindRowAsync(partition, key, cancellationToken);
             var before = row?.Value;
             var after = change(before);
             if (after is null || after.Equals(before))
@@ -111,7 +119,7 @@ public class TypedTable<T>(ITableStore store, string name)
                 return after;
             }
 
-            var version = await TrySaveAsync(key, after, row?.Version, cancellationToken);
+            var version = await TrySaveAsync(partition, key, after, row?.Version, cancellationToken);
             if (version is not null)
             {
                 return after;

@@ -12,6 +12,7 @@ public sealed class ShardCoordinator(
     IShardQueue queue,
     Func<Shard, Prober> createProber,
     ManagerHeartbeats managers,
+    LocalPrimary localPrimary,
     IHostApplicationLifetime lifetime,
     TimeProvider time,
     ThisManager self,
@@ -49,6 +50,7 @@ public sealed class ShardCoordinator(
         {
             return;
         }
+        background.Observe(localPrimary.LookAsync(lifetime.ApplicationStopping));
         var held = _runs.Values.Where(run => !run.Ended.IsCompleted).OrderBy(run => run.Index).ToList();
         foreach (var run in held.Where(run => run.SeesNothing && managers.MayOthersReach(run.Index)))
         {
@@ -56,7 +58,7 @@ public sealed class ShardCoordinator(
             ShardLog.OutOfReach(logger, run.Index);
         }
 
-        foreach (var run in held.Where(run => managers.IsForOthers(run.Index)))
+        foreach (var run in held.Where(run => managers.IsForOthers(run.Index) || IsBetterPlacedElsewhere(run)))
         {
             run.Release();
         }
@@ -68,7 +70,7 @@ public sealed class ShardCoordinator(
         _balancedAt = time.GetTimestamp();
         // The first ones are kept: who has the very first is in charge, and that is not to change without need. What others could not reach would come back.
         foreach (
-            var run in held.Where(run => !managers.IsLeftByOthers(run.Index))
+            var run in held.Where(run => !managers.IsLeftByOthers(run.Index) && !managers.IsAvoidedByOthers(run.Index))
                 .Skip(ShardBalance.Share(board.Count, managers.Working.Count()))
                 .Where(run => run.MayMove)
         )
@@ -85,6 +87,24 @@ public sealed class ShardCoordinator(
         {
             run.Dispose();
         }
+    }
+
+    // Without the store no other manager would hear of the release.
+    private bool IsBetterPlacedElsewhere(ShardWorker run) =>
+        managers.PrefersOthers(run.Index) && run.MayMove && store.DetachedSince is null;
+
+    // Where a shard's primary runs counts for more than an even share.
+    private bool Takes(List<ShardLease> leases, ShardLease lease, ShardMessage message)
+    {
+        var isFree = !message.IsOffer && lease.Owner != self.Name;
+        if (isFree && managers.PrefersOthers(message.Shard))
+        {
+            return message.Passes >= ShardBalance.MostPasses;
+        }
+
+        var living = managers.IsShared ? managers.Working.Count(manager => manager.Name != lease.Owner) : (int?)null;
+        return (isFree && managers.IsAvoidedByOthers(message.Shard))
+            || ShardBalance.Takes(leases, self.Name, message, living);
     }
 
     // One at a time: two messages at once would each see too few shards here.
@@ -106,14 +126,7 @@ public sealed class ShardCoordinator(
             {
                 return null;
             }
-            if (
-                !ShardBalance.Takes(
-                    [.. found.Select(row => row.Lease)],
-                    self.Name,
-                    message,
-                    managers.IsShared ? managers.Working.Count(manager => manager.Name != lease.Owner) : null
-                )
-            )
+            if (!Takes([.. found.Select(row => row.Lease)], lease, message))
             {
                 if (!message.IsOffer || message.Passes < ShardBalance.MostPasses)
                 {

@@ -25,6 +25,7 @@ internal sealed record Router(
         options.HAProxyAdmins.Count
             + options.Stored.Routers.Count
             + options.PgBouncerAdmins.Count
+            + options.Stored.Poolers.Count
             + options.ProxySQLAdmins.Count
         > 0;
 

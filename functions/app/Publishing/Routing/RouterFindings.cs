@@ -32,10 +32,11 @@ internal static class RouterFindings
     public static async Task<IEnumerable<CheckLine>> ReadAsync(
         FleetStore store,
         Ham4DbOptions options,
-        string clusterId,
+        ClusterTopology topology,
         CancellationToken cancellationToken
     )
     {
+        var clusterId = topology.ClusterId;
         var isRouted = Router.AreConfigured(options);
         var isPublished = KeyValueTargets.AreConfiguredIn(options);
         var route = isRouted || isPublished ? await store.Routes.FindAsync(clusterId, cancellationToken) : null;
@@ -46,6 +47,7 @@ internal static class RouterFindings
             router is { HasFailed: true, Primary: { } old } && old != route!.Primary
         );
         return routers
+            .Where(router => hasNoneFollowed || !IsDownAsPlanned(router, topology))
             .Select(router => new CheckLine(
                 CheckTopic.Router,
                 CheckStatus.Fail,
@@ -94,4 +96,11 @@ internal static class RouterFindings
         var route = Router.AreConfigured(options) ? await store.Routes.FindAsync(clusterId, cancellationToken) : null;
         return route?.Routers ?? [];
     }
+
+    // A router's ID has its address after its kind.
+    private static bool IsDownAsPlanned(RouterStatus router, ClusterTopology topology) =>
+        router is { HasFailed: true, RejectsManager: false }
+        && router.Id.Split(' ') is [_, var text, ..]
+        && RouterText.TryParseAddress(text, 0, out var address)
+        && MemberHealth.IsHostExcused(topology, address.Host);
 }

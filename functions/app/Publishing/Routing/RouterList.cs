@@ -8,7 +8,7 @@ public class RouterList(Ham4DbOptions options)
     internal virtual List<Router> All() =>
         [
             .. options.HAProxyAdmins.Concat(options.Stored.Routers).Select(Router.Of),
-            .. options.PgBouncerAdmins.Select(Router.Of),
+            .. options.PgBouncerAdmins.Concat(options.Stored.Poolers).Select(Router.Of),
             .. options.ProxySQLAdmins.Select(admin => Router.Of(admin, CountNodes(admin))),
         ];
 

@@ -52,10 +52,7 @@ internal sealed class HostUpdates(SetupAgents agents, Ham4DbOptions options)
     // An agent is silent while its host reboots, or its own package is upgraded.
     private async Task<SetupAnswer> AskAsync(InstanceKey key, SetupRequest request, CancellationToken cancellationToken)
     {
-        if (
-            options.Stored.FindHost(key.Host) is not { RemovedAt: null, IsManager: false } host
-            || host.Port != key.Port
-        )
+        if (options.Stored.FindHost(key.Host) is not { RemovedAt: null } host || host.Port != key.Port)
         {
             throw OperationException.Refused(
                 $"{key.Host} has not joined, so its agent cannot update it. Use RollingRestartProcesses instead."

@@ -76,7 +76,10 @@ internal sealed partial class Enrollment(
                 accounts => ClusterAccounts.Decrypt(accounts, secret),
                 options.AuthorityFile(),
                 options.ManagerFile()
-            );
+            )
+            {
+                Poolers = JoinedPoolers.AdminsOf(clusters, secret, options.AuthorityFile(), options.Stored.Poolers),
+            };
             return options.Stored;
         }
         finally
@@ -162,7 +165,7 @@ internal sealed partial class Enrollment(
     private void StopIfRemoved()
     {
         var name = ManagerCertificate.UrlOf(options).IdnHost;
-        if (IsShared && options.Stored.FindHost(name) is { IsManager: true, RemovedAt: not null })
+        if (IsShared && options.Stored.FindManager(name) is { RemovedAt: not null })
         {
             LogRemoved(logger, name);
             lifetime?.StopApplication();
@@ -176,8 +179,8 @@ internal sealed partial class Enrollment(
         var text = url.AbsoluteUri.TrimEnd('/');
         var (trusts, issuedBy) = (AuthorityPin.Of(Keys.Trusted), AuthorityPin.Of(Keys.Issuer.Pem));
         if (
-            options.Stored.FindHost(url.IdnHost) is { } known
-            && ((known.ManagerUrl, known.Trusts, known.IssuedBy) == (text, trusts, issuedBy) || !known.IsManager)
+            options.Stored.FindManager(url.IdnHost) is { } known
+            && (known.ManagerUrl, known.Trusts, known.IssuedBy) == (text, trusts, issuedBy)
         )
         {
             return;
@@ -186,6 +189,7 @@ internal sealed partial class Enrollment(
         var own = new JoinedHost { Name = url.IdnHost, JoinedAt = time.GetUtcNow() };
         await store.Hosts.ChangeAsync(
             own.Name,
+            isManager: true,
             now => (now ?? own) with { ManagerUrl = text, Trusts = trusts, IssuedBy = issuedBy },
             cancellationToken
         );

@@ -47,6 +47,7 @@ internal sealed class HostJoining(
         var (certificate, expiry) = Issue(wanted with { Name = name });
         await store.Hosts.ChangeAsync(
             name,
+            isManager: false,
             known =>
             {
                 Admission.EnsureNotRemoved(known, token);
@@ -71,17 +72,11 @@ internal sealed class HostJoining(
             );
         }
 
-        var known = (await enrollment.ReadSharedAsync(cancellationToken)).FindHost(name);
+        var known = (await enrollment.ReadSharedAsync(cancellationToken)).FindManager(name);
         Admission.EnsureNotRemoved(known, token);
-        if (known is { IsManager: false })
-        {
-            throw OperationException.Refused(
-                $"{name} has joined as a database host. A manager must not fail together with a server."
-            );
-        }
-
         await store.Hosts.ChangeAsync(
             name,
+            isManager: true,
             now => now is null ? null : now with { RemovedAt = null },
             cancellationToken
         );
@@ -98,7 +93,7 @@ internal sealed class HostJoining(
         if ((host.Trusts, host.IssuedBy) != (trusts, issuedBy))
         {
             await store.Hosts.ChangeAsync(
-                host.Name,
+                host,
                 now => now is null ? null : now with { Trusts = trusts, IssuedBy = issuedBy },
                 cancellationToken
             );
@@ -123,7 +118,7 @@ internal sealed class HostJoining(
 
         var (certificate, expiry) = Issue(host);
         await store.Hosts.ChangeAsync(
-            host.Name,
+            host,
             now => now is null ? null : now with { CertificateExpiresAt = expiry },
             cancellationToken
         );
@@ -136,6 +131,7 @@ internal sealed class HostJoining(
         await enrollment.ReadSharedAsync(cancellationToken);
         _ = await store.Hosts.ChangeAsync(
             ManagerCertificate.UrlOf(options).IdnHost,
+            isManager: true,
             own => own is null ? null : own with { TokensRevokedAt = time.GetUtcNow() },
             cancellationToken
         ) ?? throw OperationException.Refused("The manager has not finished starting. Try again.");
@@ -147,10 +143,16 @@ internal sealed class HostJoining(
     public async Task RevokeAsync(JoinedHost host, CancellationToken cancellationToken)
     {
         await store.Hosts.ChangeAsync(
-            host.Name,
+            host,
             now => now! with { RemovedAt = now.RemovedAt ?? time.GetUtcNow(), PublicKey = "", TokenHash = "" },
             cancellationToken
         );
+        if (host.IsManager)
+        {
+            await enrollment.ReadAsync(cancellationToken);
+            return;
+        }
+
         if (options.Stored.ClusterOf(host.Name) is { } cluster)
         {
             await store.Setups.ChangeAsync(
@@ -171,13 +173,6 @@ internal sealed class HostJoining(
 
     private static void EnsureFree(JoinedHost? known, JoinedHost wanted, ManagedCluster? cluster, JoinToken token)
     {
-        if (known is { IsManager: true })
-        {
-            throw OperationException.Refused(
-                $"{known.Name} is a manager. A manager must not fail together with a server."
-            );
-        }
-
         if (cluster is null || known is null)
         {
             return;

@@ -128,7 +128,6 @@ internal sealed class HostSurvey(SetupAgents agents, PortSurvey ports, INameServ
         {
             null or { RemovedAt: not null } =>
                 $"{AgentFailures.Clean(name)} has not joined. Run 'ham4db-agent join' there; 'ham4db hosts' lists the hosts that have.",
-            { IsManager: true } => $"{name} is a manager.",
             { Product: "opengauss" } when plan.Action != SetupAction.Protect =>
                 $"{name} runs openGauss, whose replication must be set up manually. Then run 'ham4db protect'.",
             _ when options.Stored.ClusterOf(name) is { } other && other.Name != plan.Name =>

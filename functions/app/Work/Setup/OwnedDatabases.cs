@@ -21,7 +21,7 @@ internal sealed partial class OwnedDatabases(
         "A database's name has up to 30 lowercase letters, digits and '_', begins with a letter, and is no system name.";
 
     [GeneratedRegex(
-        @"^(?!ham4db_(manager|agent|replica)_|(mysql|sys|information_schema|performance_schema|template[01])\z)[a-z][a-z0-9_]{0,29}\z",
+        @"^(?!ham4db_(manager|agent|replica)_|(ham4db_pooler|mysql|sys|information_schema|performance_schema|template[01])\z)[a-z][a-z0-9_]{0,29}\z",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000
     )]
@@ -56,6 +56,16 @@ internal sealed partial class OwnedDatabases(
         }
 
         return await AddAsync(name, primary, database, replacesPassword: false, cancellationToken);
+    }
+
+    /// <summary>Creates the role and the view with which PgBouncer looks up passwords, or repairs them.</summary>
+    public async Task<(ManagedCluster Cluster, string Password)> EnsurePoolerAsync(
+        ManagedCluster cluster,
+        CancellationToken cancellationToken
+    )
+    {
+        var primary = await members.FindPrimaryAsync(cluster, cancellationToken);
+        return await AddAsync(cluster.Name, primary, PoolerAccount.Name, replacesPassword: true, cancellationToken);
     }
 
     /// <summary>Gives the store's account of lost managers a password that they do not know. Their database stays.</summary>

@@ -334,10 +334,11 @@ internal sealed partial class SetupPlanner(
             );
         }
 
-        if (copies.Count > 0 && plan.Existing?.Routers.Count > 0)
+        if (copies.Count > 0 && plan.Existing is { } routed && routed.AllRouters().Any())
         {
+            var kind = routed.Routers.Count > 0 ? "--haproxy" : "--pgbouncer";
             plan.Notes.Add(
-                $"Repeat 'ham4db router add {plan.Name} --haproxy' on each router, so that it lists the new server."
+                $"Repeat 'ham4db router add {plan.Name} {kind}' on each router, so that it lists the new server."
             );
         }
     }

@@ -24,15 +24,26 @@ internal static class ManagersCommand
         RowsView.Show(
             screen,
             "The manager has not read its store yet.",
-            ["Name", "Address", "State", "Version"],
-            managers.Select(manager => (string?[])[manager.Name, manager.Address, StateOf(manager), manager.Version])
+            ["Name", "Address", "State", "Version", "Monitors"],
+            managers.Select(manager =>
+                (string?[])[manager.Name, manager.Address, StateOf(manager), manager.Version, WorkOf(manager)]
+            )
         );
+
+    private static string WorkOf(ManagerModel manager) =>
+        manager.Clusters switch
+        {
+            0 => "",
+            1 => "1 cluster",
+            var count => $"{count} clusters",
+        };
 
     private static string StateOf(ManagerModel manager) =>
         manager switch
         {
             { IsMissing: true } => $"missing since {manager.SeenAt:u}",
             { IsDiskFull: true } => "running, but its disk is full",
+            { IsOverloaded: true } => "running, but overloaded",
             { IsLead: true } => "running, leads",
             _ => "running",
         };

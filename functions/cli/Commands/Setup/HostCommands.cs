@@ -113,34 +113,79 @@ internal static class HostCommands
         {
             Description = "Remove only the router on a host that runs a server or a manager too.",
         };
+        var manager = new Option<bool>("--manager")
+        {
+            Description = "Remove only the manager on a host that runs a server or a router too.",
+        };
         return ClientCommand.Create(
             "remove",
-            "Remove a host and revoke its credentials. A cluster that loses a server gets new passwords.",
+            "Remove a host's server, manager and router, and revoke their credentials. A cluster that loses a server gets new passwords.",
             environment,
-            [host, router],
+            [host, router, manager],
             async (run, cancellationToken) =>
             {
                 var given = run.Parsed.GetRequiredValue(host).ToLowerInvariant();
                 var listed = await TryListAsync(run, cancellationToken);
                 var name = listed.FirstOrDefault(known => given == $"{known.Name}:{known.Port}")?.Name ?? given;
-                var cluster = run.Parsed.GetValue(router) ? null : await FindClusterAsync(run, name, cancellationToken);
-                var change = new SetupChange(run, cluster ?? "", SetupAction.Remove, [name]);
-                if (cluster is null || !await IsMonitoredAsync(run, cluster, cancellationToken))
+                var roles = listed.Where(known => known.Name == name).ToList();
+                var (onlyRouter, onlyManager) = (run.Parsed.GetValue(router), run.Parsed.GetValue(manager));
+                if (onlyRouter || onlyManager)
                 {
-                    await run.Api.DeleteAsync(
-                        $"{HostsPath}/{Uri.EscapeDataString(name)}?router={run.Parsed.GetValue(router)}",
-                        cancellationToken
+                    await (onlyRouter ? DeleteAsync(run, name, "router=true", cancellationToken) : Task.CompletedTask);
+                    await (
+                        onlyManager ? DeleteAsync(run, name, "manager=true", cancellationToken) : Task.CompletedTask
                     );
-                }
-                else
-                {
-                    await change.RunAsync(isDryRun: false, cancellationToken);
+                    var parts =
+                        onlyRouter && onlyManager ? "router and the manager"
+                        : onlyRouter ? "router"
+                        : "manager";
+                    run.Print(
+                        $"Ham4Db has removed the {parts} of {name}. Stop what is removed, because nothing manages it now."
+                    );
+                    return;
                 }
 
+                await RemoveAllAsync(run, name, roles, cancellationToken);
                 run.Print($"{name} is removed. Stop its services, because nothing manages them now.");
             }
         );
     }
+
+    // The server goes first, because its removal can be refused. A repetition continues with the roles that are left.
+    private static async Task RemoveAllAsync(
+        CommandRun run,
+        string name,
+        List<HostView> roles,
+        CancellationToken cancellationToken
+    )
+    {
+        var cluster = await FindClusterAsync(run, name, cancellationToken);
+        if (cluster is null || !await IsMonitoredAsync(run, cluster, cancellationToken))
+        {
+            await DeleteAsync(run, name, "router=false", cancellationToken);
+        }
+        else
+        {
+            await new SetupChange(run, cluster, SetupAction.Remove, [name]).RunAsync(
+                isDryRun: false,
+                cancellationToken
+            );
+        }
+
+        var hasServer = roles.Exists(role => role.Kind == "database");
+        if (roles.Exists(role => role.Kind == "router") && roles.Exists(role => role.Kind != "router"))
+        {
+            await DeleteAsync(run, name, "router=true", cancellationToken);
+        }
+
+        if (hasServer && roles.Exists(role => role is { Kind: "manager", IsRemoved: false }))
+        {
+            await DeleteAsync(run, name, "manager=true", cancellationToken);
+        }
+    }
+
+    private static Task DeleteAsync(CommandRun run, string name, string query, CancellationToken cancellationToken) =>
+        run.Api.DeleteAsync($"{HostsPath}/{Uri.EscapeDataString(name)}?{query}", cancellationToken);
 
     // A creation that has failed early leaves its hosts reserved for a cluster that does not exist.
     private static async Task<bool> IsMonitoredAsync(

@@ -1725,7 +1725,7 @@ export interface components {
             /** @description Its name or address. */
             name: null | string;
         };
-        /** @description An HAProxy that joins. */
+        /** @description A router that joins. */
         JoinRouterBody: {
             /** @description The join token. */
             token: null | string;
@@ -1735,10 +1735,12 @@ export interface components {
             cluster: null | string;
             /** @description Where applications reach the primary; null for the next free one from 5000. */
             port: null | number;
-            /** @description Where managers reach the runtime API. */
+            /** @description Where managers reach HAProxy's runtime API, or PgBouncer's only port. */
             adminPort: null | number;
             /** @description The SHA-256 of its certificate. */
             fingerprint: null | string;
+            /** @description The address that keepalived moves between the routers; empty for none, null for the present one. */
+            virtualIp?: null | string;
         };
         /** @description A request for a join token. */
         JoinTokenBody: {
@@ -1966,6 +1968,10 @@ export interface components {
             seenAt: string;
             /** @description It cannot write to its data directory, and starts no recovery. */
             isDiskFull: boolean;
+            /** @description It is short of processor time, and waits longer for servers. */
+            isOverloaded?: boolean;
+            /** @description The number of clusters that it has probed last. */
+            clusters?: number;
         };
         /** @description A manager that shares the store with others. */
         ManagerView: {
@@ -2393,6 +2399,20 @@ export interface components {
             name: null | string;
             /** @description Its instances, as host:port. */
             instances: null | string[];
+        };
+        /** @description The cluster that a PgBouncer is to serve. */
+        PoolerAccountBody: {
+            /** @description The join token. */
+            token: null | string;
+            /** @description Its name. */
+            cluster: null | string;
+        };
+        /** @description What a PgBouncer's configuration needs. */
+        PoolerAccountView: {
+            /** @description The password of the role ham4db_pooler. */
+            password: string;
+            /** @description The cluster's servers, as host:port. */
+            servers: string[];
         };
         /**
          * @description How a replica is given its place in the log of its new source.

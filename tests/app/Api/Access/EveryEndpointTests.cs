@@ -16,7 +16,8 @@ public sealed partial class EveryEndpointTests
         "/health/live /health/ready /api/_ping /api/lb-check /api/leader-check/{errorStatusCode?} /api/routed-leader-check/{errorStatusCode?} / /ui/{**path} /web/{**path} /api/v2/join/proofs/{challenge}";
 
     // These check the join token in their body, as JoinTests shows.
-    private const string ForJoiningHosts = "/api/v2/join /api/v2/join/host /api/v2/join/manager /api/v2/join/router";
+    private const string ForJoiningHosts =
+        "/api/v2/join /api/v2/join/host /api/v2/join/manager /api/v2/join/router /api/v2/join/pgbouncer /api/v2/join/pgbouncer-account";
 
     private const string ForAdmins =
         "/api/disable-global-recoveries /api/enable-global-recoveries /api/forget-cluster/{hint} /api/v2/join-tokens /api/v2/setups/{name} /api/v2/setups/{name}/databases /api/v2/hosts/{name}";

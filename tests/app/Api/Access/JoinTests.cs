@@ -2,9 +2,12 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Ham4Db.Core.Planning;
 using Ham4Db.Functions.Configuration;
+using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Records;
 using Ham4Db.Functions.Tests.Api.Fixtures;
+using Ham4Db.Storage;
 
 namespace Ham4Db.Functions.Tests.Api.Access;
 
@@ -123,11 +126,87 @@ public sealed class JoinTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("127.0.0.9", "is a manager")]
     [InlineData("localhost", "another machine")]
     [InlineData("Ham4Db manager", "not a host name")]
     public async Task A_host_cannot_take_a_managers_name(string name, string cause) =>
         Assert.Contains(cause, (await JoinAsync(Token(), name)).Text, StringComparison.Ordinal);
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_host_runs_a_server_and_a_manager_and_loses_each_on_its_own(bool isManagerFirst)
+    {
+        await (isManagerFirst ? AddManagerAsync() : JoinAsync(Token()));
+        await (isManagerFirst ? JoinAsync(Token()) : AddManagerAsync());
+        Assert.Equal(["database", "manager"], await ListRolesAsync());
+
+        await _host.SendAsync(HttpMethod.Delete, $"/api/v2/hosts/{Own}?manager=true", Admin);
+        Assert.Equal(["database"], await ListRolesAsync());
+        Assert.Equal(HttpStatusCode.OK, (await ReportAsync(Own, 3306)).Status);
+
+        await AddManagerAsync();
+        await _host.SendAsync(HttpMethod.Delete, $"/api/v2/hosts/{Own}", Admin);
+        Assert.Equal(["manager"], await ListRolesAsync());
+        Assert.Equal(HttpStatusCode.Unauthorized, (await ReportAsync(Own, 3306)).Status);
+
+        // An earlier release reads only this partition, and fails on a name that it finds twice.
+        var earlier = new TypedTable<JoinedHost>(_host.Service<ITableStore>(), FleetTables.Hosts);
+        Assert.Single(await earlier.ListAsync(ApiHost.Cancellation), host => host.Name == Own);
+
+        Task AddManagerAsync() =>
+            _host.Store.Hosts.ChangeAsync(
+                Own,
+                isManager: true,
+                _ => new() { Name = Own, ManagerUrl = $"https://{Own}:3000" },
+                ApiHost.Cancellation
+            );
+
+        async Task<IEnumerable<string>> ListRolesAsync() =>
+            (await _host.GetAsync("/api/v2/hosts", Admin))
+                .Raw.GetProperty("hosts")
+                .EnumerateArray()
+                .Where(host => host.GetProperty("name").ValueEquals(Own) && !host.GetProperty("isRemoved").GetBoolean())
+                .Select(host => host.GetProperty("kind").GetString()!)
+                .Order(StringComparer.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("pgbouncer-account", true, "", "is not valid")]
+    [InlineData("pgbouncer", true, "", "is not valid")]
+    [InlineData("pgbouncer-account", false, "", "PgBouncer needs PostgreSQL")]
+    [InlineData("router?dryRun=true", false, "10.1", "virtualIp must be an IPv4 address")]
+    public async Task A_router_is_refused_with_the_cause(string path, bool isForged, string virtualIp, string cause)
+    {
+        await JoinAsync(Token());
+        await _host.Store.Setups.ChangeAsync(
+            "shop",
+            _ =>
+                new()
+                {
+                    Name = "shop",
+                    Hosts = [Own],
+                    DataLoss = DataLossPolicy.Require,
+                    Run = new() { Uid = "1", Action = SetupAction.Create },
+                },
+            ApiHost.Cancellation
+        );
+        var token = isForged ? Token().Replace("host.", "host.1", StringComparison.Ordinal) : Token();
+        var router = new
+        {
+            token,
+            cluster = "shop",
+            name = Own,
+            adminPort = 6432,
+            fingerprint = "00",
+            virtualIp,
+        };
+        var body =
+            path == "pgbouncer-account"
+                ? JsonSerializer.Serialize(new { token, cluster = "shop" })
+                : JsonSerializer.Serialize(router);
+
+        var reply = await _host.PostAsync($"/api/v2/join/{path}", body);
+
+        Assert.Contains(cause, reply.Text, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task A_removed_host_is_refused_until_it_gets_a_newer_token()

@@ -61,7 +61,9 @@ public sealed class OpenApiTests(ReadOnlyFleet fleet) : IClassFixture<ReadOnlyFl
                     or "GetManagerProof"
                     or "JoinHost"
                     or "JoinManager"
-                    or "JoinRouter";
+                    or "JoinRouter"
+                    or "PreparePgBouncer"
+                    or "JoinPgBouncer";
             Check(
                 isForJoining ? role == "none" : role is "known" or "agent" or "viewer" or "operator" or "admin",
                 "it names no role"

@@ -96,21 +96,33 @@ internal sealed record NeededPort(string Host, int Port);
 /// <param name="Awaited">What must happen before it takes the next one.</param>
 internal sealed record KeysView(KeyStage Stage, IReadOnlyList<string> Awaited);
 
-/// <summary>An HAProxy that joins.</summary>
+/// <summary>A router that joins.</summary>
 /// <param name="Token">The join token.</param>
 /// <param name="Name">Its name or address.</param>
 /// <param name="Cluster">The cluster that it is to serve.</param>
 /// <param name="Port">Where applications reach the primary; null for the next free one from 5000.</param>
-/// <param name="AdminPort">Where managers reach the runtime API.</param>
+/// <param name="AdminPort">Where managers reach HAProxy's runtime API, or PgBouncer's only port.</param>
 /// <param name="Fingerprint">The SHA-256 of its certificate.</param>
+/// <param name="VirtualIp">The address that keepalived moves between the routers; empty for none, null for the present one.</param>
 internal sealed record JoinRouterBody(
     string? Token,
     string? Name,
     string? Cluster,
     int? Port,
     int? AdminPort,
-    string? Fingerprint
+    string? Fingerprint,
+    string? VirtualIp = null
 );
+
+/// <summary>The cluster that a PgBouncer is to serve.</summary>
+/// <param name="Token">The join token.</param>
+/// <param name="Cluster">Its name.</param>
+internal sealed record PoolerAccountBody(string? Token, string? Cluster);
+
+/// <summary>What a PgBouncer's configuration needs.</summary>
+/// <param name="Password">The password of the role ham4db_pooler.</param>
+/// <param name="Servers">The cluster's servers, as host:port.</param>
+internal sealed record PoolerAccountView(string Password, IReadOnlyList<string> Servers);
 
 /// <summary>A cluster that a router is to serve.</summary>
 /// <param name="Name">Its name.</param>

@@ -80,6 +80,8 @@ internal sealed record ManagerView(
 /// <param name="Version">Its version.</param>
 /// <param name="SeenAt">Its last sign of life (UTC, by its own clock).</param>
 /// <param name="IsDiskFull">It cannot write to its data directory, and starts no recovery.</param>
+/// <param name="IsOverloaded">It is short of processor time, and waits longer for servers.</param>
+/// <param name="Clusters">The number of clusters that it has probed last.</param>
 internal sealed record ManagerStateView(
     string Name,
     string Address,
@@ -87,5 +89,7 @@ internal sealed record ManagerStateView(
     bool IsLead,
     string Version,
     DateTimeOffset SeenAt,
-    bool IsDiskFull
+    bool IsDiskFull,
+    bool IsOverloaded = false,
+    int Clusters = 0
 );

@@ -67,7 +67,7 @@ internal sealed class CheckEndpoints(
             .. FailoverReadiness.Check(topology, policy, gate, hold),
             .. DisallowedStandbys.Check(topology, allowed, options),
             .. HookCatalog.Check(options),
-            .. view.Record.FailedChecks.Where(line => line.Topic == CheckTopic.Disk),
+            .. view.Record.FailedChecks.Where(line => line.Topic is CheckTopic.Disk or CheckTopic.Load),
         ];
         var members = await Task.WhenAll(
             topology.Members.Values.Select(member => CheckMemberAsync(member, cancellationToken))
@@ -77,7 +77,8 @@ internal sealed class CheckEndpoints(
         lines.AddRange(parts.Check(topology));
         lines.AddRange(KeyRotation.FindUnfinished(options));
         lines.AddRange(sharedKeys.Compare(managers.Living.Where(manager => manager.Name != managers.Name)));
-        lines.AddRange(await RouterFindings.ReadAsync(store, options, record.ClusterId, cancellationToken));
+        lines.AddRange(await RouterFindings.ReadAsync(store, options, topology, cancellationToken));
+        lines.AddRange(view.Record.FailedChecks.Where(VirtualIpWatch.IsFinding));
         lines.AddRange(await RouterFindings.ReadWarningsAsync(store, options, record.ClusterId, cancellationToken));
         lines.AddRange(await reach.CheckAsync(topology, cancellationToken));
         if (!ObserveOnly.Applies(options, topology))

@@ -60,7 +60,7 @@ internal sealed class HostEndpoints(
             host.IsManager ? "manager" : "database",
             host.Product,
             host.IsManager ? new Uri(host.ManagerUrl).Port : host.Port,
-            settings.ClusterOf(host.Name)?.Name ?? "",
+            host.IsManager ? "" : settings.ClusterOf(host.Name)?.Name ?? "",
             host.JoinedAt,
             host.CertificateExpiresAt,
             host.RemovedAt is not null
@@ -90,12 +90,30 @@ internal sealed class HostEndpoints(
                 new("replica", accounts.Replica.User, accounts.Replica.Password),
             ];
 
+    private static bool IsSet(string name, string? value) =>
+        bool.TryParse(value ?? "false", out var isSet)
+            ? isSet
+            : throw OperationException.Invalid($"{name} must be true or false.");
+
+    /// <returns>Null for a router. Unless a role is named, a host's server goes before its manager.</returns>
+    private static JoinedHost? FindToRemove(StoredSettings settings, string name, bool isRouter, bool isManager) =>
+        (isRouter, isManager) switch
+        {
+            (true, true) => throw OperationException.Invalid("Set only one of router and manager."),
+            (true, _) => null,
+            (_, true) => settings.FindManager(name)
+                ?? throw OperationException.NotFound(
+                    $"No manager {Ham4Db.Agents.AgentFailures.Clean(name)} has joined."
+                ),
+            _ => settings.FindHost(name) ?? settings.FindManager(name),
+        };
+
     private async Task<JsonHttpResult<HostsView>> ListAsync(CancellationToken cancellationToken)
     {
         var settings = enrollment.IsEnabled ? await enrollment.ReadAsync(cancellationToken) : StoredSettings.None;
         var hosts = settings
             .Hosts.Select(host => Show(host, settings))
-            .Concat(settings.Clusters.SelectMany(cluster => cluster.Routers, Show));
+            .Concat(settings.Clusters.SelectMany(cluster => cluster.AllRouters(), Show));
         return TypedResults.Json(
             new HostsView(enrollment.IsEnabled, [.. hosts.OrderBy(host => host.Name, StringComparer.Ordinal)]),
             V2Json.Options
@@ -105,17 +123,13 @@ internal sealed class HostEndpoints(
     private async Task<IResult> RemoveAsync(
         string name,
         string? router,
+        string? manager,
         HttpContext context,
         CancellationToken cancellationToken
     )
     {
-        if (!bool.TryParse(router ?? "false", out var isRouter))
-        {
-            throw OperationException.Invalid("router must be true or false.");
-        }
-
         var settings = await enrollment.ReadSharedAsync(cancellationToken);
-        var host = isRouter ? null : settings.FindHost(name);
+        var host = FindToRemove(settings, name, IsSet(nameof(router), router), IsSet(nameof(manager), manager));
         if (host is null)
         {
             var wasRouter = await routers.RemoveAsync(name.ToLowerInvariant(), cancellationToken);
@@ -125,7 +139,8 @@ internal sealed class HostEndpoints(
             }
         }
         else if (
-            settings.ClusterOf(host.Name) is { } cluster
+            !host.IsManager
+            && settings.ClusterOf(host.Name) is { } cluster
             && await members.ProbeAsync(cluster.Hosts, cancellationToken) is { } topology
             && (cluster.DataLoss is not null || topology.Alias == cluster.Name)
         )
@@ -180,8 +195,7 @@ internal sealed class HostEndpoints(
     }
 
     private string FindReplaced(string given, bool isForManager) =>
-        !isForManager
-        && options.Stored.FindHost(options.Stored.NameOf(given)) is { IsManager: false, RemovedAt: null } host
+        !isForManager && options.Stored.FindHost(options.Stored.NameOf(given)) is { RemovedAt: null } host
             ? host.Name
             : throw OperationException.Invalid(
                 "Only a database host that has joined needs a token for its replacement."

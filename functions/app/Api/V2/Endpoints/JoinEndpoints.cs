@@ -9,11 +9,10 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Ham4Db.Functions.Api;
 
-/// <summary>What joining hosts call. The join token in the body is their only credential.</summary>
+/// <summary>What joining database hosts and managers call. The join token in the body is their only credential.</summary>
 internal sealed class JoinEndpoints(
     Enrollment enrollment,
     HostJoining hosts,
-    RouterJoining routers,
     ManagedMembers members,
     Audit audit,
     Ham4DbOptions options
@@ -42,16 +41,9 @@ internal sealed class JoinEndpoints(
                 "Admits a manager, and gives it what all managers share.",
                 new() { Body = typeof(JoinManagerBody) }
             );
-        group
-            .MapPost("/join/router", JoinRouterAsync)
-            .Named(
-                "JoinRouter",
-                "Verifies and registers an HAProxy. dryRun only lists what it is to serve.",
-                new() { Body = typeof(JoinRouterBody), Query = [DryRun.Query] }
-            );
     }
 
-    private static int PortOf(string name, int? port) =>
+    public static int PortOf(string name, int? port) =>
         port is > 0 and < ushort.MaxValue
             ? port.Value
             : throw OperationException.Invalid($"{name} must be from 1 to {ushort.MaxValue - 1}.");
@@ -129,34 +121,6 @@ internal sealed class JoinEndpoints(
         );
     }
 
-    private async Task<JsonHttpResult<IReadOnlyList<RoutedClusterView>>> JoinRouterAsync(
-        HttpContext context,
-        CancellationToken cancellationToken
-    )
-    {
-        var body = await V2Body.ReadOpenAsync<JoinRouterBody>(context.Request, Example, cancellationToken);
-        var isDryRun = DryRun.IsAsked(context.Request);
-        var router = new JoinedRouter(
-            body.Name ?? "",
-            body.Port is null ? 0 : PortOf("port", body.Port),
-            PortOf("adminPort", body.AdminPort),
-            Required.Text("fingerprint", body.Fingerprint),
-            JoinedAt: default
-        );
-        var served = await routers.JoinAsync(body.Token, body.Cluster ?? "", router, isDryRun, cancellationToken);
-        if (!isDryRun)
-        {
-            await AuditAsync(context, $"The router {router.Host} serves {body.Cluster}.");
-        }
-
-        var views = served.Select(entry => new RoutedClusterView(
-            entry.Cluster.Name,
-            entry.Router.Port,
-            [.. options.Stored.HostsBeside(entry.Cluster.Hosts).Select(host => $"{host.Key}")]
-        ));
-        return TypedResults.Json<IReadOnlyList<RoutedClusterView>>([.. views], V2Json.Options);
-    }
-
     // A host that is down must not keep a failed manager from being replaced.
     private async Task<List<NeededPort>> ListPortsAsync(CancellationToken cancellationToken)
     {
@@ -164,16 +128,19 @@ internal sealed class JoinEndpoints(
         foreach (var cluster in options.Stored.Clusters)
         {
             var topology = await members.ProbeAsync(cluster.Hosts, cancellationToken);
-            var running = options
-                .Stored.HostsBeside(cluster.Hosts)
-                .Where(host => topology?.Members.GetValueOrDefault(host.Key) is not { IsLastCheckValid: false });
+            var joined = options.Stored.HostsBeside(cluster.Hosts).ToList();
+            var down = joined.FindAll(host =>
+                topology?.Members.GetValueOrDefault(host.Key) is { IsLastCheckValid: false }
+            );
+            var running = joined.Except(down);
+            var routers = cluster.AllRouters().Where(router => !down.Exists(host => host.Name == router.Host));
             ports.AddRange(
                 running.SelectMany(
                     host => new[] { host.Port, HostJoining.AgentPort },
                     (host, port) => new NeededPort(host.Name, port)
                 )
             );
-            ports.AddRange(cluster.Routers.Select(router => new NeededPort(router.Host, router.AdminPort)));
+            ports.AddRange(routers.Select(router => new NeededPort(router.Host, router.AdminPort)));
         }
 
         return [.. ports.Distinct()];

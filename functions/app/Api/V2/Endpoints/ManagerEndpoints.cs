@@ -1,6 +1,7 @@
 using Ham4Db.Functions.Fleet;
 using Ham4Db.Functions.Monitoring;
 using Ham4Db.Functions.Work;
+using Ham4Db.Storage;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -15,21 +16,43 @@ internal sealed class ManagerEndpoints(ManagerHeartbeats managers, Leadership le
     public void Map(RouteGroupBuilder group)
     {
         group
-            .MapGet("/managers", List)
+            .MapGet("/managers", ListAsync)
             .Named("ListManagers", "The running managers, and those that are missing without having stopped.");
         group
             .MapDelete("/managers/{name}", ForgetAsync)
             .Named("ForgetManager", "Forgets a missing manager.", new() { Status = 204 });
     }
 
-    private JsonHttpResult<IReadOnlyList<ManagerStateView>> List() =>
-        TypedResults.Json<IReadOnlyList<ManagerStateView>>(
+    private async Task<JsonHttpResult<IReadOnlyList<ManagerStateView>>> ListAsync(CancellationToken cancellationToken)
+    {
+        var probers = await ListProbersAsync(cancellationToken);
+        return TypedResults.Json<IReadOnlyList<ManagerStateView>>(
             [
-                .. Running().Select(manager => Describe(manager, isMissing: false)),
+                .. Running()
+                    .Select(manager =>
+                        Describe(manager, isMissing: false) with
+                        {
+                            Clusters = probers.Count(name => name == manager.Name),
+                        }
+                    ),
                 .. managers.Missing.Select(manager => Describe(manager, isMissing: true)),
             ],
             V2Json.Options
         );
+    }
+
+    private async Task<List<string>> ListProbersAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await store.Heartbeats.ListAsync(cancellationToken)).ConvertAll(heartbeat => heartbeat.Prober);
+        }
+        catch (StoreUnavailableException)
+        {
+            // The list of managers is needed most when the store is down.
+            return [];
+        }
+    }
 
     private IReadOnlyList<ManagerRecord> Running() =>
         managers.IsShared ? managers.Living : [managers.Describe() with { Name = managers.ProcessName }];
@@ -42,7 +65,8 @@ internal sealed class ManagerEndpoints(ManagerHeartbeats managers, Leadership le
             !managers.IsShared || manager.Name == lead.Holder?.Name,
             manager.Version,
             manager.At,
-            manager.IsDiskFull
+            manager.IsDiskFull,
+            manager.IsOverloaded
         );
 
     private async Task<IResult> ForgetAsync(string name, HttpContext context, CancellationToken cancellationToken)

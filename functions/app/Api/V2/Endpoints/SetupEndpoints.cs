@@ -179,9 +179,12 @@ internal sealed class SetupEndpoints(
             database,
             password,
             [.. hosts.Select(host => $"{host.Key}")],
-            [.. cluster.Routers.Select(router => $"{hosts[0].Key with { Host = router.Host, Port = router.Port }}")],
+            [.. cluster.AllRouters().Select(AddressOf).Distinct()],
             cluster.UsesTls
         );
         return TypedResults.Json(view, V2Json.Options);
+
+        string AddressOf(JoinedRouter router) =>
+            $"{hosts[0].Key with { Host = router.VirtualIp is "" ? router.Host : router.VirtualIp, Port = router.Port }}";
     }
 }

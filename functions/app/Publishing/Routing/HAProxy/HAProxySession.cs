@@ -244,7 +244,10 @@ internal sealed class HAProxySession(
     private async Task TryAddAsync(InstanceKey primary, CancellationToken cancellationToken)
     {
         var addresses = await RouterSocket.ResolveAsync(primary.Host, cancellationToken);
-        if (addresses.OrderBy(candidate => candidate.Contains(':')).FirstOrDefault() is not { } address)
+
+        // Debian resolves this manager's own host to a loopback address, which leads to another server on the router's host.
+        var usable = addresses.Where(candidate => !IsJoined || !IPAddress.IsLoopback(IPAddress.Parse(candidate)));
+        if (usable.OrderBy(candidate => candidate.Contains(':')).FirstOrDefault() is not { } address)
         {
             return;
         }

@@ -27,7 +27,7 @@ internal sealed class PgBouncerConsole(Stream stream) : IAsyncDisposable
     /// <summary>The last command was answered in full, so the connection can be used again.</summary>
     public bool IsIdle { get; private set; }
 
-    /// <summary>The last <see cref="ProbeAsync"/> found all of PgBouncer paused or suspended.</summary>
+    /// <summary>All of PgBouncer was paused through this connection, or the last <see cref="ProbeAsync"/> found it so.</summary>
     public bool IsAllPaused { get; private set; }
 
     /// <summary>Whether other processes can listen on the same port; null until that was read.</summary>
@@ -129,6 +129,13 @@ internal sealed class PgBouncerConsole(Stream stream) : IAsyncDisposable
         {
             IsAllPaused = exception.Message == "already suspended/paused";
         }
+    }
+
+    /// <summary>Pauses every database, and returns when their transactions have ended.</summary>
+    public async Task PauseAllAsync(CancellationToken cancellationToken)
+    {
+        await RunAsync(["PAUSE"], cancellationToken);
+        IsAllPaused = true;
     }
 
     public async ValueTask DisposeAsync()

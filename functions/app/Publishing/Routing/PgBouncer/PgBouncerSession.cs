@@ -6,7 +6,8 @@ namespace Ham4Db.Functions.Publishing;
 /// <summary>Pauses, repoints and resumes databases of a PgBouncer.</summary>
 internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole console) : IRouterSession
 {
-    private const string TestDatabasePrefix = "ham4db-test-";
+    public const string TestDatabasePrefix = "ham4db-test-";
+
     private static readonly TimeSpan TestPause = TimeSpan.FromMilliseconds(50);
     private static readonly string[] ConnectedStates = ["sv_active", "sv_idle", "sv_used", "sv_tested"];
 
@@ -17,6 +18,9 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
     private List<Dictionary<string, string>> _testDatabases = [];
 
     public bool IsPaused => console.IsAllPaused || _databases.Exists(database => database["paused"] == "1");
+
+    // Such a process serves all databases of one cluster and nothing else, and has a test database for each of its files.
+    private bool IsJoined => admin.Fingerprint.Length > 0;
 
     public static async Task<IRouterSession> OpenAsync(PgBouncerAdmin admin, CancellationToken cancellationToken)
     {
@@ -73,7 +77,7 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
     public bool WritesTo(InstanceKey server) => _databases.Exists(database => IsAt(database, server));
 
     // The console cannot show a configuration file without loading it.
-    public bool Lacks(InstanceKey server) => false;
+    public bool Lacks(InstanceKey server) => IsJoined && !_testDatabases.Exists(database => IsAt(database, server));
 
     public string? FindFault(InstanceKey server) => null;
 
@@ -98,7 +102,9 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
 
     public Task<string?> FindTestGapAsync(InstanceKey server, CancellationToken cancellationToken) =>
         Task.FromResult(
-            _testDatabases.Exists(database => IsAt(database, server)) ? null : "Add a test database for each member."
+            _testDatabases.Exists(database => IsAt(database, server)) ? null
+            : IsJoined ? "Repeat 'ham4db router add' there."
+            : "Add a test database for each member."
         );
 
     public async Task<RouterSetup> InspectAsync(CancellationToken cancellationToken)
@@ -119,16 +125,8 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
         );
     }
 
-    // PAUSE answers only when the database is idle, so each further database needs a connection of its own.
     public Task HoldAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(
-            admin.Databases.Select(
-                (name, index) =>
-                    index == 0
-                        ? console.RunAsync([$"PAUSE \"{name}\""], cancellationToken)
-                        : PauseApartAsync(name, cancellationToken)
-            )
-        );
+        IsJoined ? PauseAllAsync(cancellationToken) : PauseEachAsync(cancellationToken);
 
     public async Task PointAsync(RouteTarget target, CancellationToken cancellationToken)
     {
@@ -195,6 +193,30 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
             !_databases.Exists(database => database["name"] == name && IsAt(database, primary))
         );
 
+    private bool Serves(string database) =>
+        IsJoined
+            ? database != "pgbouncer" && !database.StartsWith(TestDatabasePrefix, StringComparison.Ordinal)
+            : admin.Databases.Contains(database);
+
+    private async Task PauseAllAsync(CancellationToken cancellationToken)
+    {
+        if (!console.IsAllPaused)
+        {
+            await console.PauseAllAsync(cancellationToken);
+        }
+    }
+
+    // PAUSE answers only when the database is idle, so each further database needs a connection of its own.
+    private Task PauseEachAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(
+            admin.Databases.Select(
+                (name, index) =>
+                    index == 0
+                        ? console.RunAsync([$"PAUSE \"{name}\""], cancellationToken)
+                        : PauseApartAsync(name, cancellationToken)
+            )
+        );
+
     private async Task PauseApartAsync(string name, CancellationToken cancellationToken)
     {
         await using var other = await PgBouncerConsole.ConnectAsync(admin, cancellationToken);
@@ -232,7 +254,7 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
     private async Task<bool> AreClientsStuckAsync(CancellationToken cancellationToken)
     {
         var all = IsPaused ? [] : await console.RunAsync(["SHOW POOLS"], cancellationToken);
-        var pools = all.FindAll(pool => admin.Databases.Contains(pool["database"]));
+        var pools = all.FindAll(pool => Serves(pool["database"]));
         CountReading(pools);
         return pools.Exists(pool => pool["cl_waiting"] != "0" && pool["sv_active"] == "0");
     }
@@ -292,8 +314,11 @@ internal sealed class PgBouncerSession(PgBouncerAdmin admin, PgBouncerConsole co
         var stuck = servers
             .Where(server => server["close_needed"] == "1" && server["state"] is not ("idle" or "used"))
             .Select(server => server["database"])
-            .Intersect(admin.Databases);
-        foreach (var name in stuck)
+            .Where(Serves)
+            .Distinct();
+
+        // Clients choose the names of a joined PgBouncer's databases.
+        foreach (var name in stuck.Select(name => name.Replace("\"", "\"\"", StringComparison.Ordinal)))
         {
             await console.RunAsync([$"KILL \"{name}\"", $"RESUME \"{name}\""], cancellationToken);
         }

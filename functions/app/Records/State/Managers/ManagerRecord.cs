@@ -28,11 +28,17 @@ public sealed record ManagerRecord(string Name, string Address, long Beat, DateT
     /// <summary>It cannot write to its data directory, and therefore starts no recovery.</summary>
     public bool IsDiskFull { get; init; }
 
+    /// <summary>It has been short of processor time for a while.</summary>
+    public bool IsOverloaded { get; init; }
+
     /// <summary>Digests of the settings on which managers must agree; null from an older version.</summary>
     public IReadOnlyDictionary<string, string>? Settings { get; init; }
 
     /// <summary>Shards of which it can reach nothing, and that others are to probe if they can.</summary>
     public IReadOnlyList<int> OutOfReach { get; init; } = [];
+
+    /// <summary>The shard of the primary that runs on its own host, which another manager should monitor; null for none.</summary>
+    public int? ShardOfLocalPrimary { get; init; }
 
     /// <summary>The primaries that are silent toward it. It asks the other managers to try them.</summary>
     public IReadOnlyList<SuspectedPrimary> Suspects { get; init; } = [];

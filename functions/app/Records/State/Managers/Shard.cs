@@ -13,6 +13,9 @@ public sealed record Shard(int Index, int Of)
     public static Shard Whole { get; } = new(0, 1);
 
     /// <summary>Whether a cluster is in this part; or an address whose cluster is not known yet.</summary>
-    public bool Has(string id) =>
-        Of == 1 || BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(id))) % Of == Index;
+    public bool Has(string id) => Of == 1 || IndexOf(id, Of) == Index;
+
+    /// <summary>The part that a cluster is in, among a number of parts.</summary>
+    public static int IndexOf(string id, int of) =>
+        (int)(BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(id))) % of);
 }

@@ -1,6 +1,6 @@
 namespace Ham4Db.Functions.Records;
 
-/// <summary>A database host or a manager that has a certificate of the managers' CA.</summary>
+/// <summary>A database host or a manager that has a certificate of the managers' CA. One host can be both, with two records.</summary>
 public sealed record JoinedHost : StoredRecord
 {
     /// <summary>The name or address by which every other host reaches it, in lower case.</summary>

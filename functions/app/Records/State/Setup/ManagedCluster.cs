@@ -29,8 +29,11 @@ public sealed record ManagedCluster : StoredRecord, ILongWork<ManagedCluster>
     /// <summary>The encrypted password of each database that was created with an owner.</summary>
     public IReadOnlyDictionary<string, string> Databases { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Its routers.</summary>
+    /// <summary>Its HAProxy routers.</summary>
     public IReadOnlyList<JoinedRouter> Routers { get; init; } = [];
+
+    /// <summary>Its PgBouncer routers. An earlier release would take every entry of <see cref="Routers"/> for an HAProxy.</summary>
+    public IReadOnlyList<JoinedRouter> Poolers { get; init; } = [];
 
     /// <summary>The running or latest change.</summary>
     public required SetupRun Run { get; init; }
@@ -45,6 +48,9 @@ public sealed record ManagedCluster : StoredRecord, ILongWork<ManagedCluster>
 
     string ILongWork<ManagedCluster>.Manager => Run.Manager;
 
+    /// <summary>Its routers of both kinds.</summary>
+    public IEnumerable<JoinedRouter> AllRouters() => Routers.Concat(Poolers);
+
     ManagedCluster ILongWork<ManagedCluster>.AssignTo(string runner, string manager) =>
         this with
         {
@@ -55,10 +61,10 @@ public sealed record ManagedCluster : StoredRecord, ILongWork<ManagedCluster>
     ManagedCluster? ILongWork<ManagedCluster>.Cancel(string actor, DateTimeOffset now) => null;
 }
 
-/// <summary>An HAProxy that <c>router add</c> has configured.</summary>
+/// <summary>An HAProxy or a PgBouncer that <c>router add</c> has configured.</summary>
 /// <param name="Host">Its name or address.</param>
-/// <param name="Port">Where applications reach the primary. The next port leads to the replicas.</param>
-/// <param name="AdminPort">Where managers reach the runtime API.</param>
+/// <param name="Port">Where applications reach the primary. HAProxy's next port leads to the replicas.</param>
+/// <param name="AdminPort">Where managers reach the runtime API or the console.</param>
 /// <param name="Fingerprint">The SHA-256 of the only certificate with which it is accepted.</param>
 /// <param name="JoinedAt">When it was added (UTC).</param>
 public sealed record JoinedRouter(string Host, int Port, int AdminPort, string Fingerprint, DateTimeOffset JoinedAt)
@@ -66,4 +72,7 @@ public sealed record JoinedRouter(string Host, int Port, int AdminPort, string F
 {
     /// <summary>The hash of the CA certificates that it accepts; empty if it is not known.</summary>
     public string Trusts { get; init; } = "";
+
+    /// <summary>The address that keepalived moves between the routers; empty for none.</summary>
+    public string VirtualIp { get; init; } = "";
 }

@@ -48,13 +48,15 @@
   block:
     - ansible.builtin.import_tasks: token.yml
 
-    - name: Configure and register HAProxy
+    - name: Configure and register the router
       ansible.builtin.command:
         argv: >-
-          {{ ham4db_with_token + ['ham4db', 'router', 'add', ham4db_cluster, '--haproxy', '--manager', ham4db_token.manager]
-             + ham4db_address_option }}
+          {{ ham4db_with_token + ['ham4db', 'router', 'add', ham4db_cluster, '--' + ham4db_router, '--manager', ham4db_token.manager]
+             + ham4db_virtual_ip_option + ham4db_address_option }}
         stdin: "{{ ham4db_token.token }}"
       when: inventory_hostname in ham4db_router_hosts
+      # Each router checks that it hears the one that holds the virtual IP.
+      throttle: 1
       register: ham4db_result
       changed_when: "'already' not in ham4db_result.stdout | lower"
       failed_when: false

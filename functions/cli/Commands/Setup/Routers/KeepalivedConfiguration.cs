@@ -1,0 +1,95 @@
+using System.Net;
+
+namespace Ham4Db.Cli.Commands.Setup;
+
+/// <summary>A router's unit that serves a cluster at a virtual IP.</summary>
+internal sealed record VirtualRoute(string Cluster, string Unit, string Address, string Interface);
+
+/// <summary>Ham4Db's file for keepalived, which has every virtual IP of this host.</summary>
+internal static class KeepalivedConfiguration
+{
+    public const string MainFile = "/etc/keepalived/keepalived.conf";
+    public const string OwnFile = "/etc/keepalived/ham4db.conf";
+
+    private const string Include = $"include {OwnFile}";
+    private const string RouteMark = "# Route:";
+
+    /// <summary>The virtual router ID. Every router derives it from the address, so that none has to know the others.</summary>
+    public static int IdOf(IPAddress address) =>
+        address.GetAddressBytes()[^1] is > 0 and var last ? last : byte.MaxValue;
+
+    public static List<VirtualRoute> RoutesIn(string? text) =>
+        [
+            .. (text ?? "")
+                .Split('\n', StringSplitOptions.TrimEntries)
+                .Where(line => line.StartsWith(RouteMark, StringComparison.Ordinal))
+                .Select(line => line[RouteMark.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .Where(words => words is [_, _, var address, _] && IPAddress.TryParse(address, out _))
+                .Select(words => new VirtualRoute(words[0], words[1], words[2], words[3])),
+        ];
+
+    /// <summary>Whether the main file has addresses or virtual servers of its own, as the sample of the RHEL family does.</summary>
+    public static bool HasOthers(string? main) =>
+        (main ?? "")
+            .Split('\n', StringSplitOptions.TrimEntries)
+            .Any(line =>
+                line.StartsWith("vrrp_instance", StringComparison.Ordinal)
+                || line.StartsWith("virtual_server", StringComparison.Ordinal)
+            );
+
+    /// <summary>The main file with the line that includes Ham4Db's. A global setting goes only into a new one.</summary>
+    public static string Including(string? main) =>
+        string.IsNullOrWhiteSpace(main)
+            ? $"global_defs {{\n  script_user root\n  enable_script_security\n}}\n\n{Include}\n"
+        : main.Split('\n', StringSplitOptions.TrimEntries).Contains(Include) ? main
+        : $"{main.TrimEnd()}\n\n{Include}\n";
+
+    /// <param name="routes">The routes.</param>
+    /// <param name="systemctl">The path of that program.</param>
+    public static string Write(IEnumerable<VirtualRoute> routes, string systemctl)
+    {
+        var ordered = routes
+            .OrderBy(route => $"{route.Address} {route.Cluster} {route.Unit}", StringComparer.Ordinal)
+            .ToList();
+        var marks = ordered.Select(route =>
+            $"{RouteMark} {route.Cluster} {route.Unit} {route.Address} {route.Interface}\n"
+        );
+        var scripts = ordered.Select(route => route.Unit).Distinct().Select(unit => Script(unit, systemctl));
+        var instances = ordered.GroupBy(route => route.Address).Select(Instance);
+        return $"# Written by 'ham4db router add', which reads the next lines back.\n{string.Concat([.. marks, .. scripts, .. instances])}";
+    }
+
+    // A slow response of a busy host must not move the address, because that breaks every connection.
+    private static string Script(string unit, string systemctl) =>
+        $$"""
+
+            vrrp_script ham4db-{{unit}} {
+              script "{{systemctl}} is-active --quiet {{unit}}"
+              user root
+              interval 1
+              timeout 10
+              fall 2
+              rise 2
+            }
+
+            """;
+
+    // A router that returns leaves the address where it is, for the same reason.
+    private static string Instance(IGrouping<string, VirtualRoute> routes) =>
+        $$"""
+
+            vrrp_instance ham4db-{{routes.Key}} {
+              state BACKUP
+              nopreempt
+              interface {{routes.First().Interface}}
+              virtual_router_id {{IdOf(IPAddress.Parse(routes.Key))}}
+              advert_int 1
+              virtual_ipaddress {
+                {{routes.Key}}/32
+              }
+              track_script {
+            {{string.Concat(routes.Select(route => $"    ham4db-{route.Unit}\n").Distinct())}}  }
+            }
+
+            """;
+}

@@ -1,0 +1,150 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Ham4Db.Bench;
+
+namespace Ham4Db.Production.Tests;
+
+/// <summary><c>./bench.sh hosts</c>: what a client of the virtual IP sees in the recommended layout, and what protection costs.</summary>
+internal sealed partial class HostsBench(Trio trio, int rounds)
+{
+    private const int LoadSeconds = 5;
+
+    // Like a cluster in service, it has managers that have long been connected to everything.
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(8);
+
+    private readonly Dictionary<string, List<double>> _figures = [];
+
+    private Lab Lab => trio.Lab;
+
+    private Shop Shop => trio.Shop;
+
+    [GeneratedRegex(
+        @"(?:tps = |transactions: +\d+ +\()(?<rate>[0-9.]+)",
+        RegexOptions.None,
+        matchTimeoutMilliseconds: 1000
+    )]
+    private static partial Regex Rate { get; }
+
+    public static async Task<int> RunAsync(string[] args)
+    {
+        var engines = (BenchArguments.Find(args, "--engine") ?? "mariadb,postgresql").Split(',');
+        var router = BenchArguments.Find(args, "--via") ?? "haproxy";
+        var rounds = int.Parse(BenchArguments.Find(args, "--rounds") ?? "3", CultureInfo.InvariantCulture);
+        var events = (BenchArguments.Find(args, "--events") ?? "switchover,crash,host,address,cost").Split(',');
+        await using var supplies = new Supplies { Programs = "postgresql pgbouncer sysbench" };
+        await supplies.InitializeAsync();
+        var lost = 0;
+        foreach (var engine in engines)
+        {
+            await using var trio = await Trio.SetUpAsync(supplies, engine, router);
+            var bench = new HostsBench(trio, rounds);
+            lost += await bench.MeasureOutagesAsync(events.Except(["cost"]));
+            await (events.Contains("cost") ? bench.MeasureCostAsync() : Task.CompletedTask);
+            bench.Print($"{engine} through {router}");
+        }
+
+        return lost == 0 ? 0 : 1;
+    }
+
+    /// <returns>The number of lost rows.</returns>
+    private async Task<int> MeasureOutagesAsync(IEnumerable<string> events)
+    {
+        using var client = new PooledClient(trio);
+        await client.StartAsync();
+        foreach (var name in events.SelectMany(name => Enumerable.Repeat(name, rounds)))
+        {
+            await Shop.UntilWholeAsync();
+            var victim = await PrepareAsync(name);
+            await trio.UntilMonitoredFromElsewhereAsync();
+            await Task.Delay(Settling);
+            var began = PooledClient.Now;
+            await StrikeAsync(name, victim);
+            await client.UntilWritingAsync();
+            Add($"{name}, s without writes", client.GapSince(began).TotalSeconds);
+            await (name is "host" or "address" ? Lab.ControlAsync("on", victim) : Task.CompletedTask);
+        }
+
+        await Shop.UntilWholeAsync();
+        var lost = await client.CountLostAsync();
+        Add("lost rows", lost);
+        return lost;
+    }
+
+    // A lost host takes the primary and the virtual IP with it. "address" loses the virtual IP alone.
+    private async Task<string> PrepareAsync(string name)
+    {
+        var (primary, holder) = (await Shop.FindPrimaryAsync(), await trio.FindHolderAsync());
+        var wanted = name switch
+        {
+            "host" => holder,
+            "address" when primary == holder => Shop.Servers.First(host => host != holder),
+            _ => primary,
+        };
+        if (wanted != primary)
+        {
+            await Shop.RunAsync(primary, $"ham4db switchover shop --to {wanted}:{Lab.Port}");
+            await Shop.UntilWholeAsync();
+        }
+
+        return name == "address" ? holder : wanted;
+    }
+
+    private Task StrikeAsync(string name, string victim) =>
+        name switch
+        {
+            "switchover" => Shop.RunAsync(victim, "ham4db switchover shop"),
+            "crash" => Lab.CrashAsync(victim),
+            "host" or "address" => Lab.ControlAsync("off", victim),
+            _ => throw new ArgumentException($"There is no event {name}.", nameof(name)),
+        };
+
+    // The same primary serves both halves, and its replicas keep replicating. The pause keeps Ham4Db from undoing the change.
+    private async Task MeasureCostAsync()
+    {
+        var primary = await Shop.FindPrimaryAsync();
+        var address = $"10.0.0.{Lab.Numbers[primary]}";
+        var url = $"postgresql://shop:{Shop.Password}@{address}/shop";
+        var sysbench =
+            $"sysbench oltp_insert --mysql-host={address} --mysql-user=shop --mysql-password={Shop.Password} --mysql-db=shop";
+        await Lab.ControlAsync("client", Lab.IsPostgreSql ? $"pgbench -iq -s 2 {url}" : $"{sysbench} prepare");
+        await Shop.RunAsync(primary, "ham4db pause shop");
+        foreach (var clients in Enumerable.Repeat<int[]>([1, 8], rounds).SelectMany(counts => counts))
+        {
+            foreach (var waits in new[] { true, false })
+            {
+                await Lab.QueryAsync(
+                    primary,
+                    Lab.IsPostgreSql
+                        ? $"ALTER ROLE shop SET synchronous_commit = {(waits ? "on" : "local")}"
+                        : $"SET GLOBAL rpl_semi_sync_master_enabled = {(waits ? "ON" : "OFF")}"
+                );
+                var output = await Lab.ControlAsync(
+                    "client",
+                    Lab.IsPostgreSql
+                        ? $"pgbench -n -N -c {clients} -T {LoadSeconds} {url}"
+                        : $"{sysbench} --threads={clients} --time={LoadSeconds} run"
+                );
+                var rate = double.Parse(Rate.Match(output).Groups["rate"].Value, CultureInfo.InvariantCulture);
+                var name = $"{(waits ? "protected" : "asynchronous")}, {clients} clients";
+                Add($"{name}, commits a second", rate);
+                Add($"{name}, ms for each", clients * 1000 / rate);
+            }
+        }
+    }
+
+    private void Add(string name, double figure)
+    {
+        _figures[name] = [.. _figures.GetValueOrDefault(name, []), figure];
+        Console.Error.WriteLine($"{name}: {figure:F2}, load {File.ReadAllText("/proc/loadavg").Split(' ')[0]}");
+    }
+
+    private void Print(string title)
+    {
+        Console.WriteLine($"{title}: median (range)");
+        foreach (var (name, figures) in _figures)
+        {
+            var all = Statistics.Of(figures);
+            Console.WriteLine($"  {name}: {all.Median:F2} ({all.Min:F2} to {all.Max:F2})");
+        }
+    }
+}
