@@ -6,6 +6,9 @@ public partial interface IUncheckedSession
     /// <summary>Stops and starts the receiver, so that a hung or cut connection to the source shows itself. Received transactions are kept.</summary>
     Task ReconnectReceiverAsync(CancellationToken cancellationToken);
 
+    /// <summary>The same for a receiver whose source is silent, in a way that lets a failover stop it quickly.</summary>
+    Task RestartTimedOutReceiverAsync(CancellationToken cancellationToken) => ReconnectReceiverAsync(cancellationToken);
+
     /// <summary>
     /// Ends the connections of all who could write, each on its own: one that may not be ended keeps no other. Replication stays, and so do the manager's own connections.
     /// </summary>

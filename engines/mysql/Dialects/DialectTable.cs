@@ -95,7 +95,8 @@ internal static class DialectTable
             SkipCounter = "sql_slave_skip_counter",
             ResetBinaryLogs = "RESET MASTER",
             GtidWait = GtidWaitFunction.MasterGtidWait,
-        }
+        },
+        row => row with { Name = "MariaDB 11.4", Since = new(11, 4, 0), FinishesConnecting = true }
     );
 
     /// <summary>MaxScale's binary log router.</summary>

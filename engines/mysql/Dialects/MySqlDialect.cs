@@ -37,6 +37,9 @@ internal sealed record MySqlDialect
     /// <summary>Whether the options of the applier can be changed while the receiver runs, so that the relay logs stay.</summary>
     public bool ChangesApplierAlone { get; init; }
 
+    /// <summary>Whether a receiver that is connecting stops only when that attempt has timed out.</summary>
+    public bool FinishesConnecting { get; init; }
+
     /// <summary>Variable with the number of transactions that the applier leaves out.</summary>
     public required string SkipCounter { get; init; }
 

@@ -123,6 +123,17 @@ internal sealed partial class MySqlSession
     }
 
     /// <inheritdoc/>
+    public async Task RestartTimedOutReceiverAsync(CancellationToken cancellationToken)
+    {
+        var isDone =
+            Dialect.FinishesConnecting
+            && await RequireChannelAsync(cancellationToken)
+                is { Receiver: ReplicationThreadState.Other, Applier: ReplicationThreadState.Running }
+            && await TryReconnectBrieflyAsync(cancellationToken);
+        await (isDone ? Task.CompletedTask : ReconnectReceiverAsync(cancellationToken));
+    }
+
+    /// <inheritdoc/>
     public async Task ResetReplicationAsync(CancellationToken cancellationToken)
     {
         if (await ReadChannelAsync(cancellationToken) is not { } channel)
@@ -131,6 +142,39 @@ internal sealed partial class MySqlSession
         }
         await StopBothAsync(channel, cancellationToken);
         await ForgetSourceAsync(cancellationToken);
+    }
+
+    /// <summary>
+    /// Restarts the receiver with attempts of one second, because a failover has to wait for the end of one. The receiver
+    /// reads the timeout as it starts, and again after its next connection has ended.
+    /// </summary>
+    /// <returns>False if nothing was done.</returns>
+    private async Task<bool> TryReconnectBrieflyAsync(CancellationToken cancellationToken)
+    {
+        const string Setting = "slave_net_timeout";
+        var known = await RunAsync("reading the receiver's timeout", $"SELECT @@global.{Setting}", cancellationToken);
+
+        // Another manager may be in the middle of this, and its value must not be taken for the usual one.
+        var usual = known.Tables is [{ Count: > 0 } table, ..] ? table.At(0, 0) ?? "1" : "1";
+        if (usual == "1" || !await TrySetAsync(Setting, usual, cancellationToken))
+        {
+            return false;
+        }
+
+        try
+        {
+            await StopAsync(
+                "reconnecting the receiver",
+                $"{Dialect.StopReceiver}; SET GLOBAL {Setting} = 1; {Dialect.StartReceiver}; DO SLEEP(0.05); SET GLOBAL {Setting} = {usual}",
+                cancellationToken
+            );
+            return true;
+        }
+        catch (InstanceOperationException) when (connection.IsUsable)
+        {
+            await TrySetAsync(Setting, usual, cancellationToken);
+            throw;
+        }
     }
 
     /// <summary>

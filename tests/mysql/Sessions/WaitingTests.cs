@@ -127,6 +127,26 @@ public sealed class WaitingTests
         Assert.Equal(50, await lab.RowsAsync(lab.Replica));
     }
 
+    [LongFact]
+    public async Task A_receiver_that_was_restarted_after_a_timeout_does_not_hold_up_its_stop()
+    {
+        await using var lab = await Lab.StartAsync(Flavor.MariaDb118);
+        await using var session = await lab.SessionAsync(lab.Replica);
+        await Lab.HangAsync(lab.Primary);
+        await lab.Replica.ExecuteAsync("SET GLOBAL slave_net_timeout = 2", Token);
+        await session.ReconnectReceiverAsync(Token);
+        await lab.Replica.ExecuteAsync("SET GLOBAL slave_net_timeout = 3600", Token);
+
+        await session.RestartTimedOutReceiverAsync(Token);
+
+        Assert.Equal(ReplicationThreadState.Other, (await session.ProbeAsync(Token)).Replication!.Receiver);
+        Assert.Equal(3600, await lab.Replica.QueryAsync<int>("SELECT @@global.slave_net_timeout", Token));
+
+        // An attempt with that timeout would outlast the session's own.
+        await session.StopReceiverAsync(Token);
+        Assert.Equal(ReplicationThreadState.Stopped, (await session.ProbeAsync(Token)).Replication!.Receiver);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(7)]

@@ -62,9 +62,10 @@ internal sealed partial class HostsBench(Trio trio, int rounds)
             await client.UntilWritingAsync();
             Add($"{name}, s without writes", client.GapSince(began).TotalSeconds);
             await (name is "host" or "address" ? Lab.ControlAsync("on", victim) : Task.CompletedTask);
+            await Shop.UntilWholeAsync();
+            await trio.AcknowledgeAsync();
         }
 
-        await Shop.UntilWholeAsync();
         var lost = await client.CountLostAsync();
         Add("lost rows", lost);
         return lost;

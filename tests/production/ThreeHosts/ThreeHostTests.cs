@@ -33,6 +33,7 @@ public sealed class ThreeHostTests(Supplies supplies)
             await shop.SurviveAsync($"power failure of {host}", () => LoseAsync(trio, host, "off", "on"));
         }
 
+        await trio.AcknowledgeAsync();
         var holder = await trio.FindHolderAsync();
         await shop.SurviveAsync("partition of the virtual IP's host", () => LoseAsync(trio, holder, "cut", "heal"));
         await shop.SurviveAsync("partition of the primary", () =>

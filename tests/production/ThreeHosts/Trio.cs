@@ -58,6 +58,9 @@ internal sealed class Trio : IAsyncDisposable
         await Lab.UntilAsync(primary, "ham4db managers | grep '1 cluster' | grep -v //$HOSTNAME:");
     }
 
+    /// <summary>Each failover that nobody has reviewed makes the next one wait twice as long.</summary>
+    public Task AcknowledgeAsync() => Lab.UntilAsync(Lab.Manager, "ham4db ack shop --comment seen");
+
     public async ValueTask DisposeAsync()
     {
         Shop.Dispose();
