@@ -21,9 +21,9 @@ public sealed class RouterFileTests
     {
         VirtualRoute[] routes =
         [
-            new("blog", "haproxy.service", "10.0.0.100", "eth0"),
-            new("shop", "ham4db-pgbouncer@shop.service", "10.0.0.100", "eth0"),
-            new("wiki", "haproxy.service", "10.0.1.0", "eth1"),
+            new("blog", "haproxy.service", "10.0.0.100", "eth0", "10.0.0.11"),
+            new("shop", "ham4db-pgbouncer@shop.service", "10.0.0.100", "eth0", "10.0.0.11"),
+            new("wiki", "haproxy.service", "10.0.1.0", "eth1", "10.0.0.11"),
         ];
 
         var text = KeepalivedConfiguration.Write(routes, "/bin/systemctl");
@@ -35,6 +35,20 @@ public sealed class RouterFileTests
                 .Where(line => line.StartsWith("virtual_router_id", StringComparison.Ordinal))
         );
         Assert.Equal(2, text.Split('\n').Count(line => line.StartsWith("vrrp_script", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Neighboring_routers_do_not_take_the_address_at_the_same_moment()
+    {
+        var priorities = Enumerable
+            .Range(0, 256)
+            .Select(last => KeepalivedConfiguration.PriorityOf(new([10, 0, 0, (byte)last])))
+            .ToList();
+
+        Assert.All(priorities, priority => Assert.InRange(priority, 1, 254));
+        Assert.All(priorities.Zip(priorities.Skip(1), priorities.Skip(2)), three =>
+            Assert.True(Math.Abs(three.First - three.Second) > 30 && Math.Abs(three.First - three.Third) > 30)
+        );
     }
 
     [Theory]

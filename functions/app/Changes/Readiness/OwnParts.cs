@@ -53,8 +53,9 @@ public sealed class OwnParts(
     private static bool IsAfterCopies(SetupTask step) =>
         step.Kind is SetupTaskKind.DropAccounts or SetupTaskKind.Durability or SetupTaskKind.Verify;
 
-    private static bool IsDownAsPlanned(ManagerRecord manager, ClusterTopology topology) =>
+    private bool IsDownAsPlanned(ManagerRecord manager, ClusterTopology topology) =>
         Uri.TryCreate(manager.Address, UriKind.Absolute, out var url)
+        && options.Stored.FindManager(url.IdnHost) is not null
         && MemberHealth.IsHostExcused(topology, url.IdnHost);
 
     // No certificate outlasts its CA, so renewing one would not help then.

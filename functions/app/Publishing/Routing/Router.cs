@@ -19,6 +19,9 @@ internal sealed record Router(
     /// <summary>How often its state is read while nothing changes. A restarted router may have forgotten the primary.</summary>
     public TimeSpan ReadBack { get; private init; }
 
+    /// <summary>The host on which <c>router add</c> has set it up; empty for any other router.</summary>
+    public string JoinedHost { get; private init; } = "";
+
     public Func<DatabaseEngine, bool> Speaks { get; private init; } = _ => true;
 
     public static bool AreConfigured(Ham4DbOptions options) =>
@@ -32,7 +35,10 @@ internal sealed record Router(
     public static Router Of(HAProxyAdmin admin) =>
         new($"HAProxy {admin.Address}", admin.WriterBackend, admin.Clusters, (members, stop) =>
             HAProxySession.OpenAsync(admin, members, stop)
-        );
+        )
+        {
+            JoinedHost = JoinedHostOf(admin),
+        };
 
     public static Router Of(PgBouncerAdmin admin) =>
         new($"PgBouncer {admin.Address}", string.Join(',', admin.Databases), admin.Clusters, (_, stop) =>
@@ -40,6 +46,7 @@ internal sealed record Router(
         )
         {
             Speaks = engine => engine != DatabaseEngine.MySql,
+            JoinedHost = JoinedHostOf(admin),
         };
 
     public static Router Of(ProxySqlAdmin admin, int listedNodes) =>
@@ -53,4 +60,9 @@ internal sealed record Router(
             Speaks = engine => engine == DatabaseEngine.MySql,
             ReadBack = TimeSpan.FromSeconds(10),
         };
+
+    private static string JoinedHostOf(RouterAdmin admin) =>
+        admin.Fingerprint.Length > 0 && RouterText.TryParseAddress(admin.Address, 0, out var address)
+            ? address.Host
+            : "";
 }

@@ -47,7 +47,7 @@ internal static class RouterFindings
             router is { HasFailed: true, Primary: { } old } && old != route!.Primary
         );
         return routers
-            .Where(router => hasNoneFollowed || !IsDownAsPlanned(router, topology))
+            .Where(router => hasNoneFollowed || !IsDownAsPlanned(router, topology, options))
             .Select(router => new CheckLine(
                 CheckTopic.Router,
                 CheckStatus.Fail,
@@ -97,10 +97,10 @@ internal static class RouterFindings
         return route?.Routers ?? [];
     }
 
-    // A router's ID has its address after its kind.
-    private static bool IsDownAsPlanned(RouterStatus router, ClusterTopology topology) =>
-        router is { HasFailed: true, RejectsManager: false }
-        && router.Id.Split(' ') is [_, var text, ..]
-        && RouterText.TryParseAddress(text, 0, out var address)
-        && MemberHealth.IsHostExcused(topology, address.Host);
+    private static bool IsDownAsPlanned(RouterStatus status, ClusterTopology topology, Ham4DbOptions options) =>
+        status is { HasFailed: true, RejectsManager: false }
+        && options
+            .Stored.Routers.Select(Router.Of)
+            .Concat(options.Stored.Poolers.Select(Router.Of))
+            .Any(router => router.Id == status.Id && MemberHealth.IsHostExcused(topology, router.JoinedHost));
 }

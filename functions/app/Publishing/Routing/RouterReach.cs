@@ -43,7 +43,15 @@ public sealed class RouterReach(FleetStore store, Ham4DbOptions options, RouterL
         var route = Router.AreConfigured(options)
             ? await store.Routes.FindAsync(topology.ClusterId, cancellationToken)
             : null;
-        var routers = configured.All().FindAll(router => route?.Find(router.Id) is { HasFailed: false });
+
+        // A router on the host of a silent server would use up the time.
+        var silent = topology
+            .Members.Values.Where(member => member.IsSilent)
+            .Select(member => member.Key.Host)
+            .ToList();
+        var routers = configured
+            .All()
+            .FindAll(router => route?.Find(router.Id) is { HasFailed: false } && !silent.Contains(router.JoinedHost));
         var members = topology
             .Members.Values.Where(member => member.IsLastCheckValid)
             .Select(member => member.Key)

@@ -3,7 +3,12 @@ using System.Net;
 namespace Ham4Db.Cli.Commands.Setup;
 
 /// <summary>A router's unit that serves a cluster at a virtual IP.</summary>
-internal sealed record VirtualRoute(string Cluster, string Unit, string Address, string Interface);
+/// <param name="Cluster">The cluster's name.</param>
+/// <param name="Unit">The unit.</param>
+/// <param name="Address">The virtual IP.</param>
+/// <param name="Interface">The interface of its network.</param>
+/// <param name="OwnAddress">This host's address in that network.</param>
+internal sealed record VirtualRoute(string Cluster, string Unit, string Address, string Interface, string OwnAddress);
 
 /// <summary>Ham4Db's file for keepalived, which has every virtual IP of this host.</summary>
 internal static class KeepalivedConfiguration
@@ -18,14 +23,24 @@ internal static class KeepalivedConfiguration
     public static int IdOf(IPAddress address) =>
         address.GetAddressBytes()[^1] is > 0 and var last ? last : byte.MaxValue;
 
+    /// <summary>
+    /// A router waits 4 ms less for each point. With equal priorities, two would take the address at the same moment, and
+    /// clients could keep sending to the one that gives it up. The factor sets neighboring hosts far apart.
+    /// </summary>
+    public static int PriorityOf(IPAddress own) => 100 + (own.GetAddressBytes()[^1] * 37 % 151);
+
     public static List<VirtualRoute> RoutesIn(string? text) =>
         [
             .. (text ?? "")
                 .Split('\n', StringSplitOptions.TrimEntries)
                 .Where(line => line.StartsWith(RouteMark, StringComparison.Ordinal))
                 .Select(line => line[RouteMark.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries))
-                .Where(words => words is [_, _, var address, _] && IPAddress.TryParse(address, out _))
-                .Select(words => new VirtualRoute(words[0], words[1], words[2], words[3])),
+                .Where(words =>
+                    words is [_, _, var address, _, var own]
+                    && IPAddress.TryParse(address, out _)
+                    && IPAddress.TryParse(own, out _)
+                )
+                .Select(words => new VirtualRoute(words[0], words[1], words[2], words[3], words[4])),
         ];
 
     /// <summary>Whether the main file has addresses or virtual servers of its own, as the sample of the RHEL family does.</summary>
@@ -52,7 +67,7 @@ internal static class KeepalivedConfiguration
             .OrderBy(route => $"{route.Address} {route.Cluster} {route.Unit}", StringComparer.Ordinal)
             .ToList();
         var marks = ordered.Select(route =>
-            $"{RouteMark} {route.Cluster} {route.Unit} {route.Address} {route.Interface}\n"
+            $"{RouteMark} {route.Cluster} {route.Unit} {route.Address} {route.Interface} {route.OwnAddress}\n"
         );
         var scripts = ordered.Select(route => route.Unit).Distinct().Select(unit => Script(unit, systemctl));
         var instances = ordered.GroupBy(route => route.Address).Select(Instance);
@@ -83,7 +98,10 @@ internal static class KeepalivedConfiguration
               nopreempt
               interface {{routes.First().Interface}}
               virtual_router_id {{IdOf(IPAddress.Parse(routes.Key))}}
+              priority {{PriorityOf(IPAddress.Parse(routes.First().OwnAddress))}}
               advert_int 1
+              garp_master_delay 1
+              garp_lower_prio_delay 1
               virtual_ipaddress {
                 {{routes.Key}}/32
               }

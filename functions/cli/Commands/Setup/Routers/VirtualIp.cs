@@ -79,7 +79,8 @@ internal sealed class VirtualIp(IPAddress? address)
 
         if (address is not null)
         {
-            routes.Add(new(cluster, unit, Text, _interface!.Name));
+            var own = _interface!.GetIPProperties().UnicastAddresses.First(one => IsHostBeside(one, address));
+            routes.Add(new(cluster, unit, Text, _interface.Name, $"{own.Address}"));
         }
 
         var isChanged = await LoadAsync(routes);
