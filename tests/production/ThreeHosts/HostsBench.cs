@@ -19,7 +19,7 @@ internal sealed partial class HostsBench(Trio trio, int rounds)
     private Shop Shop => trio.Shop;
 
     [GeneratedRegex(
-        @"(?:tps = |transactions: +\d+ +\()(?<rate>[0-9.]+)",
+        @"tps = (?<rate>[0-9.]+)|transactions: +\d+ +\((?<rate>[0-9.]+) per sec",
         RegexOptions.None,
         matchTimeoutMilliseconds: 1000
     )]
