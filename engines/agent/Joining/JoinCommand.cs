@@ -41,6 +41,7 @@ internal static class JoinCommand
         var (client, managers) = await JoinClient.OpenAsync(manager, token.Trim(), CancellationToken.None);
         using (client)
         {
+            await OwnName.EnsureNotAnothersAsync(name, "manager", managers.Select(url => new Uri(url).IdnHost));
             await EnsureReachableAsync(managers, client.Authority);
             var files = new HostFiles(AuthorityPin.HostFolder);
             var isRepeated =

@@ -100,5 +100,5 @@ public sealed class HostNamesTests : IDisposable
             ReportedHost = reported,
         };
 
-    private HostNames Names(Ham4DbOptions options) => new(_store, _service, options, _time);
+    private HostNames Names(Ham4DbOptions options) => new(_store, _service, new OwnMachine(_service), options, _time);
 }

@@ -76,7 +76,9 @@ internal static class JoinCommand
             shared.Next,
             shared.TokenSalt ?? ""
         );
-        await EnsureReachableAsync(shared.Ports ?? [], cancellationToken);
+        var ports = shared.Ports ?? [];
+        await OwnName.EnsureNotAnothersAsync(name, "server or router", ports.Select(port => port.Host));
+        await EnsureReachableAsync(ports, cancellationToken);
         var isChanged = await KeyFiles.SaveAsync(keys);
         isChanged |= await ManagerInstallation.AdoptConfigurationAsync(shared.Configuration);
         isChanged |= await ManagerInstallation.SetVariableAsync(ManagerInstallation.StorageVariable, shared.Storage);

@@ -17,7 +17,7 @@ public sealed partial class EveryEndpointTests
 
     // These check the join token in their body, as JoinTests shows.
     private const string ForJoiningHosts =
-        "/api/v2/join /api/v2/join/host /api/v2/join/manager /api/v2/join/router /api/v2/join/pgbouncer /api/v2/join/pgbouncer-account";
+        "/api/v2/join /api/v2/join/host /api/v2/join/manager /api/v2/join/router /api/v2/join/pgbouncer-account /api/v2/join/pgbouncer";
 
     private const string ForAdmins =
         "/api/disable-global-recoveries /api/enable-global-recoveries /api/forget-cluster/{hint} /api/v2/join-tokens /api/v2/setups/{name} /api/v2/setups/{name}/databases /api/v2/hosts/{name}";

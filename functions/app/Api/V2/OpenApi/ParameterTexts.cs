@@ -47,6 +47,7 @@ internal static class ParameterTexts
         ["wait"] = ("Seconds to wait for the end, 0 to 3600. The header Prefer: wait=N says the same.", "30"),
         ["dryRun"] = ("true: return the plan and change nothing.", "true"),
         ["router"] = ("true: remove only the router on that host.", "false"),
+        ["manager"] = ("true: remove only the manager on that host.", "false"),
         ["force"] = ("true: proceed even if data may be lost.", "false"),
         ["status"] = ("queued for pending deliveries, dead for failed ones.", "dead"),
         ["max-lag"] = ("Seconds that a replica may lag; the default is ReasonableReplicationLagSeconds.", "10"),
