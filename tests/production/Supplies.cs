@@ -89,8 +89,9 @@ public sealed class Supplies : IAsyncLifetime
             if [ ! -e {cache}/SHA256SUMS ]; then
               mkdir {Folder}/{commit}
               git archive {commit} | tar -x -C {Folder}/{commit}
-              rm {Folder}/{commit}/global.json # It names an older SDK.
-              {Folder}/{commit}/packaging/build.sh {cache} {Runtime}
+              # The release names an older SDK, and its build runs a program for an older runtime.
+              rm {Folder}/{commit}/global.json
+              DOTNET_ROLL_FORWARD=Major {Folder}/{commit}/packaging/build.sh {cache} {Runtime}
             fi
             mkdir -p {Share}/{commit}
             cp {cache}/*.deb {Share}/{commit}
