@@ -86,7 +86,7 @@ public sealed class RoutineTests(SharedPlayer shared) : IClassFixture<SharedPlay
             new(FaultKind.Rebuild, FaultTarget.Replica, FaultTrigger.Milliseconds, After: 20_000, 0),
         ];
 
-        var result = shared.Player.Play(new Scenario(Seed: 1, setup, faults), Detail.Events);
+        var result = shared.Player.Play(new Scenario(Seed: 2, setup, faults), Detail.Events);
 
         Assert.Empty(result.Violations);
         var whileAlone = result.Transcript.TakeWhile(line => !line.Contains("OVER  Kill", StringComparison.Ordinal));
