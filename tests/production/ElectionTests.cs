@@ -41,6 +41,28 @@ public sealed class ElectionTests(Supplies supplies)
         Assert.DoesNotContain("confirmed", await client, StringComparison.Ordinal);
     }
 
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task A_host_that_was_down_at_the_end_of_the_elections_leaves_them_and_replicates(string engine)
+    {
+        await using var lab = new Lab(supplies, engine);
+        using var shop = new Shop(lab);
+        await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
+        await shop.FollowManualAsync(skips: "ham4db storage share shop");
+        await shop.StartWritingAsync();
+        await lab.RunAsync("m1", Elects);
+
+        await shop.SurviveAsync("end of the elections without db3", async () =>
+        {
+            await lab.ControlAsync("off", "db3");
+            await lab.RunAsync("m1", "ham4db desired shop --when-too-few degrade");
+            await lab.UntilAsync("m1", $"! {Elects}");
+            await lab.ControlAsync("on", "db3");
+            await lab.UntilAsync("db3", HasCeased);
+            await lab.RunAsync("m1", "ham4db desired shop --when-too-few block");
+        });
+        await lab.RunAsync("m1", Elects);
+    }
+
     private async Task HoldAndEndAsync(string engine)
     {
         await using var lab = new Lab(supplies, engine);

@@ -64,6 +64,19 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
     public Task<Survey> WithdrawAsync(IEnumerable<Member> members, long charter) =>
         AskAsync(members, member => voterOf(member).WithdrawAsync(charter));
 
+    /// <summary>Ends a charter on the agents that were down when the others left it. Only the agents' reports count.</summary>
+    /// <returns>Whether every agent has responded, and none takes part in elections.</returns>
+    public async Task<bool> WithdrawAbsenteesAsync(IReadOnlyList<Member> members)
+    {
+        var seen = await AskAsync(members, member => voterOf(member).LookAsync());
+        var ended = seen.Reports.Max(report => report.IsEnrolled ? null : (long?)report.Charter) ?? 0;
+        var absentees = members.Where(member =>
+            seen.Of(member.Name) is { IsEnrolled: true } own && own.Charter <= ended
+        );
+        await WithdrawAsync(absentees, ended);
+        return members.All(member => seen.Of(member.Name) is { IsEnrolled: false });
+    }
+
     /// <summary>Lets an agent leave that was removed from its cluster while it could not be told.</summary>
     /// <param name="former">A server that the record does not name.</param>
     /// <param name="record">The record of a term that has opened.</param>

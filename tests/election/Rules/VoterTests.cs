@@ -144,8 +144,30 @@ public sealed class VoterTests
         }
     }
 
-    private Voter VoterOf(VoterState state, ScriptedServer server) =>
-        new("db2", state, _ => Task.CompletedTask, server, _clock, Guid.Empty);
+    [Theory, InlineData(1, true), InlineData(2, false)]
+    public async Task An_agent_leaves_only_a_charter_that_another_has_left(long charter, bool leaves)
+    {
+        var first = Assigned.Charter with { Number = 1 };
+        var left = Assigned with { Id = "db1", Charter = first, IsEnrolled = false };
+        using var other = VoterOf(left, new(ServerRole.Inert, Base), "db1");
+        using var absentee = VoterOf(
+            Assigned with
+            {
+                Charter = first with { Number = charter },
+            },
+            new(ServerRole.Inert, Base)
+        );
+        var pass = new ElectionPass(member => member.Name == "db1" ? other : absentee);
+        var members = RulesOf(revision: 1, "db1", "db2").Members;
+
+        Assert.False(await pass.WithdrawAbsenteesAsync(members));
+
+        Assert.Equal(leaves, await pass.WithdrawAbsenteesAsync(members));
+        Assert.Equal(leaves, !(await absentee.LookAsync())!.IsEnrolled);
+    }
+
+    private Voter VoterOf(VoterState state, ScriptedServer server, string name = "db2") =>
+        new(name, state, _ => Task.CompletedTask, server, _clock, Guid.Empty);
 
     private void Advance(TimeSpan time)
     {

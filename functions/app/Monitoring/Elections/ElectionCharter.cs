@@ -21,6 +21,7 @@ public sealed class ElectionCharter(
     private static readonly TimeSpan AfterRefusal = TimeSpan.FromSeconds(10);
 
     private Task _running = Task.CompletedTask;
+    private Task<bool> _withdrawal = Task.FromResult(false);
 
     /// <summary>Why the agents of a cluster that meets the conditions do not elect its primary; null if they do, or may be about to.</summary>
     public string? Obstacle { get; private set; }
@@ -32,8 +33,11 @@ public sealed class ElectionCharter(
         var isAllowed = state.Desired.Durability is { Acknowledgers: > 0, WhenTooFew: ShortfallPolicy.Block };
 
         // A cluster that loses its protection during an outage keeps its elections until they have ended that outage.
-        var isClosed = topology.Primary is not { IsLastCheckValid: true, Snapshot.IsReadOnly: false };
-        var isWanted = isAllowed && (state.Term is { IsProtected: true } || (state.HoldsElections() && isClosed));
+        // That includes the former primary's rejoin, which its agent would undo if the managers did it.
+        var isInOutage =
+            topology.Primary is not { IsLastCheckValid: true, Snapshot.IsReadOnly: false }
+            || state.Demoted.Any(demoted => !demoted.AwaitsDecision);
+        var isWanted = isAllowed && (state.Term is { IsProtected: true } || (state.HoldsElections() && isInOutage));
         Obstacle = isWanted && !state.HoldsElections() ? Obstacle : null;
 
         // A manager without the shared store may have an outdated desired state.
@@ -53,6 +57,8 @@ public sealed class ElectionCharter(
             _running = isWanted ? BeginAsync(state, topology, client, cancellationToken) : EndAsync(state, topology);
             background.Observe(_running);
         }
+
+        WithdrawAbsentees(state, topology);
     }
 
     private static bool IsWhole(ClusterState state, ClusterTopology topology) =>
@@ -62,6 +68,25 @@ public sealed class ElectionCharter(
             member is { IsLastCheckValid: true, IsRebuilding: false }
             && (member.Key == primary.Key || topology.IsDescendantOf(member.Key, primary.Key))
         );
+
+    // An agent that has missed the end would keep its server in the last term, and undo what the managers change.
+    private void WithdrawAbsentees(ClusterState state, ClusterTopology topology)
+    {
+        if (state.HoldsElections() || !state.HasEndedElections)
+        {
+            _withdrawal = Task.FromResult(false);
+        }
+        else if (
+            _withdrawal is { IsCompleted: true } and not { IsCompletedSuccessfully: true, Result: true }
+            && state.Term is not null
+            && starts.May("absentees", Again)
+        )
+        {
+            var members = ElectionWishes.Of(state, topology).Rules.Members;
+            _withdrawal = driver.CreatePass(topology).WithdrawAbsenteesAsync(members);
+            background.Observe(_withdrawal);
+        }
+    }
 
     private async Task BeginAsync(
         ClusterState state,

@@ -22,6 +22,7 @@ internal static class ElectionTransitions
         {
             Epoch = state.Epoch + 1,
             Term = term with { Election = change.Election, Epoch = state.Epoch + 1 },
+            HasEndedElections = change.Election is null,
             Desired = state.Desired.AfterPromotion(),
         };
     }

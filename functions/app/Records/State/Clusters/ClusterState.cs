@@ -37,6 +37,10 @@ public sealed record ClusterState : StoredRecord
     [JsonPropertyName("latestPromotion")]
     public Term? Term { get; init; }
 
+    /// <summary>The cluster has held elections, and an agent that was down at their end may still take part in them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasEndedElections { get; init; }
+
     /// <summary>Counts the changes of what agents keep of a protected cluster; see <see cref="TermCopy"/>.</summary>
     public long TermRevision { get; init; }
 
