@@ -29,6 +29,7 @@ internal sealed class ElectedPostgreSql(
     private readonly string _folder = PostgreSqlStart.FolderOf(options);
     private bool _isPrepared;
     private long _startedForTerm;
+    private long _startedForTimeline;
 
     private DatabaseOptions Database => _options.Database;
 
@@ -161,6 +162,18 @@ internal sealed class ElectedPostgreSql(
         if (!_options.Restart.Enabled && _startedForTerm != state.Promised && HasCrashedInEarlierTerm(state))
         {
             _startedForTerm = state.Promised;
+            await StartAsync();
+        }
+
+        // Nothing else restarts a standby that has panicked, and the new primary's commits may be waiting for it.
+        if (
+            state.IsEnrolled
+            && !IsStarting
+            && SkippedSegment.FindTimeline(Database.DataFolder) is { } timeline
+            && _startedForTimeline != timeline
+        )
+        {
+            _startedForTimeline = timeline;
             await StartAsync();
         }
     }

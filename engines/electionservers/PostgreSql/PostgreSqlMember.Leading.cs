@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Ham4Db.ElectionServers.PostgreSql;
 
 // This part makes the server a primary.
@@ -5,8 +7,13 @@ public sealed partial class PostgreSqlMember
 {
     private const int PromotionTimeoutSeconds = 60;
 
+    private static readonly TimeSpan SegmentPatience = TimeSpan.FromSeconds(3);
+
     // The place that the standbys must have before the primary opens.
     private WalPlace? _proof;
+
+    // When the wait for that place began; null once it has led to a new segment.
+    private long? _awaitedSince;
 
     /// <inheritdoc/>
     public async Task LeadAsync(TermRecord record)
@@ -46,6 +53,7 @@ public sealed partial class PostgreSqlMember
         {
             var state = await ReadStateAsync();
             _proof = new(state.Timelines.Newest, state.Applied);
+            _awaitedSince = Stopwatch.GetTimestamp();
         }
 
         var holders = await _session.QueryRowAsync(
@@ -57,7 +65,14 @@ public sealed partial class PostgreSqlMember
             )}']) AND flush_lsn - '0/0' >= {_proof.Value.Lsn}
             """
         );
-        return holders.Number("n") >= record.Rules.Acknowledgments;
+        var isReplicated = holders.Number("n") >= record.Rules.Acknowledgments;
+        if (!isReplicated && _awaitedSince is { } since && Stopwatch.GetElapsedTime(since) >= SegmentPatience)
+        {
+            _awaitedSince = null;
+            await BeginSegmentAsync();
+        }
+
+        return isReplicated;
     }
 
     /// <inheritdoc/>
@@ -117,6 +132,13 @@ public sealed partial class PostgreSqlMember
             ["ham4db.admits"] = $"{record.Term}",
             ["ham4db.timelines"] = Timelines.Read(dataFolder).ToString(),
         };
+
+    // A standby with a partial record streams only from the next segment, which a closed primary would never reach.
+    private async Task BeginSegmentAsync()
+    {
+        await _session.ExecuteAsync("SELECT pg_switch_wal()::text");
+        await _session.ExecuteAsync("SELECT txid_current()::text");
+    }
 
     // Only a transaction with an ID flushes its WAL when it commits.
     private async Task WriteMarkerAsync(long term, long timeline)

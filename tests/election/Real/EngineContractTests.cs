@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Ham4Db.ElectionServers.PostgreSql;
 using Ham4Db.Topologies;
 using static Ham4Db.Election.Tests.Real.Eventually;
 using static Ham4Db.Election.Tests.Real.Servers;
@@ -120,6 +121,27 @@ public sealed class EngineContractTests
         Assert.DoesNotContain(ids[1], await follower.ReadIdsAsync());
         await follower.Adapter.FollowAsync(record, ReplicaRoute.Direct);
         await UntilAsync(async () => (await follower.ReadIdsAsync()).IsSupersetOf(ids));
+    }
+
+    [Theory, Engines("PostgreSql")]
+    public async Task A_follower_that_panics_on_a_partial_record_follows_after_a_restart(Engine engine)
+    {
+        await using var servers = await StartAsync(engine, count: 3);
+        var hosts = servers.Hosts.Cast<PostgreSqlHost>().ToList();
+        var (primary, successor, follower) = (hosts[0], hosts[1], hosts[2]);
+        await servers.OpenAsync(term: 1, primary, successor, follower);
+        await primary.DieAtEndOfSegmentAsync(successor, follower);
+        var record = await servers.LeadAsync(term: 2, successor);
+        Assert.Null(SkippedSegment.FindTimeline(follower.Node.DataFolder));
+
+        await FollowAsync(follower, record);
+
+        await UntilAsync(async () => !await successor.Adapter.IsReplicatedAsync(record) && follower.ProcessId is null);
+        Assert.NotNull(SkippedSegment.FindTimeline(follower.Node.DataFolder));
+        await follower.StartAsync();
+        await FollowAsync(follower, record);
+        await UntilReplicatedAsync(successor, record);
+        Assert.Null(SkippedSegment.FindTimeline(follower.Node.DataFolder));
     }
 
     [Theory, Engines("MariaDb", "MySql")]

@@ -56,6 +56,43 @@ internal sealed class PostgreSqlHost(PostgreSqlNode node, Func<string, RealHost>
         return await node.OpenAsync();
     }
 
+    /// <summary>Leaves the standbys with the first part of a record, as when no further segment fits on the disk.</summary>
+    public async Task DieAtEndOfSegmentAsync(params PostgreSqlHost[] standbys)
+    {
+        await node.ExecuteAsync("SELECT pg_switch_wal(); SELECT pg_logical_emit_message(true, 'test', 'whole')");
+        var last = await node.QueryAsync<string>("SELECT pg_walfile_name(pg_current_wal_lsn())");
+        await UntilAllReachAsync("pg_last_wal_replay_lsn()");
+        await Task.WhenAll(standbys.Select(standby => standby.Node.ExecuteAsync("SELECT pg_wal_replay_pause()")));
+        await node.ExecuteAsync(
+            "SELECT pg_logical_emit_message(true, 'test', repeat('x', pg_size_bytes(current_setting('wal_segment_size'))::int))"
+        );
+        await UntilAllReachAsync("pg_last_wal_receive_lsn()");
+        await KillAsync();
+        foreach (var standby in standbys)
+        {
+            await standby.KillAsync();
+            var segments = Directory.GetFiles(
+                Path.Combine(standby.DataFolder, "pg_wal"),
+                new string('?', last!.Length)
+            );
+            foreach (var path in segments.Where(path => string.CompareOrdinal(Path.GetFileName(path), last) > 0))
+            {
+                File.Delete(path);
+            }
+
+            await standby.StartAsync();
+        }
+
+        async Task UntilAllReachAsync(string position)
+        {
+            var end = await node.QueryAsync<string>("SELECT pg_current_wal_flush_lsn()::text");
+            foreach (var standby in standbys)
+            {
+                await Eventually.UntilAsync(() => standby.Node.QueryAsync<bool>($"SELECT {position} >= '{end}'"));
+            }
+        }
+    }
+
     protected override IMemberServer CreateAdapter()
     {
         var (user, password) = (PostgreSqlAccounts.ReplicationUser, PostgreSqlAccounts.ReplicationPassword);
