@@ -28,7 +28,8 @@ internal sealed class PostgreSqlTakeOver(LocalSuperuser sql, string dataFolder, 
     /// <summary>Whether the server is replaying an archive, and has not paused at its recovery target.</summary>
     public async Task<bool> IsRestoringAsync() =>
         File.Exists(Path.Combine(dataFolder, "recovery.signal"))
-        && await sql.QueryAsync("SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END") is ["f"];
+        && await sql.QueryAsync("SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END") is ["f"]
+        && !await ReplaysForeverAsync();
 
     /// <summary>Whether only a restart would remove the recovery target from the running settings.</summary>
     public async Task<bool> KeepsTargetAsync() =>
@@ -57,4 +58,12 @@ internal sealed class PostgreSqlTakeOver(LocalSuperuser sql, string dataFolder, 
             "SELECT pg_reload_conf()",
         ]);
     }
+
+    // A start under elections turns a restored server into a standby without a target, which would never finish.
+    private async Task<bool> ReplaysForeverAsync() =>
+        File.Exists(Path.Combine(dataFolder, "standby.signal"))
+        && await sql.QueryAsync(
+            "SELECT name FROM pg_settings WHERE name ~ '^recovery_target(_lsn|_name|_time|_xid)?$' AND setting <> ''"
+        )
+            is [];
 }
