@@ -58,6 +58,15 @@ public sealed class MistakeTests(Supplies supplies)
             Assert.True(load.Code == 0, load.Errors);
             await lab.UntilAsync("db1", "mariadb -NBe 'SELECT User FROM mysql.user' | grep ham4db_manager_a");
             await lab.UntilAsync("m1", "ham4db repair shop --confirm; ham4db status | grep 'all healthy'");
+
+            // A replica without these could not lead the next term.
+            foreach (var server in shop.Servers)
+            {
+                await lab.UntilAsync(
+                    server,
+                    "mariadb -NBe 'SHOW GRANTS FOR ham4db_agent_a@localhost' | grep 'GRANT OPTION'"
+                );
+            }
         });
         await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
     }

@@ -1,5 +1,6 @@
 using Ham4Db.Agent.Actions;
 using Ham4Db.Agent.Configuration;
+using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Instances;
 using Ham4Db.Agent.Joining;
 using Ham4Db.Agent.MySql;
@@ -18,6 +19,7 @@ internal sealed class ElectedMySql(
     VoterFile file,
     OperationDesk desk,
     ServerProcess process,
+    TimeProvider time,
     ILogger logger,
     IServerSetup? helper = null
 ) : ElectedServer(options, file, desk, process, logger)
@@ -29,7 +31,13 @@ internal sealed class ElectedMySql(
     private static readonly string[] OnlyMySql = ["super-read-only", "-source-", "-replica-"];
     private static readonly string[] OnlyMariaDb = ["gtid-strict-mode"];
 
+    private static readonly TimeSpan AccountInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan UrgentAccountInterval = TimeSpan.FromSeconds(1);
+
     private readonly AgentOptions _options = options;
+    private readonly ILogger _logger = logger;
+    private Task<bool> _accountCheck = Task.FromResult(true);
+    private long _accountCheckedAt = time.GetTimestamp();
 
     private DatabaseOptions Database => _options.Database;
 
@@ -58,11 +66,7 @@ internal sealed class ElectedMySql(
     {
         try
         {
-            var grants = (await server.QueryAsync("SHOW GRANTS", CancellationToken.None)).ConvertAll(row => row[0]);
-            var mayAdmit = grants.Exists(grant =>
-                grant.Contains(" ON *.* ", StringComparison.Ordinal)
-                && grant.EndsWith("WITH GRANT OPTION", StringComparison.Ordinal)
-            );
+            var mayAdmit = await MayAdmitAsync();
             var start = StartOptions.ReadAll(ProcessId ?? 0, Database.DataFolder, Database.MySql.IsMariaDb);
             var startsInert =
                 !StartOptions.Acknowledge(start)
@@ -93,13 +97,7 @@ internal sealed class ElectedMySql(
     {
         if (helper is not null && ProcessId is not null && await WhyNotEnrollAsync() is not null)
         {
-            await AskHelperAsync(
-                new()
-                {
-                    Step = SetupStep.SetupAdmitVoter,
-                    Agent = new() { User = server.User, Password = Database.MySql.Password },
-                }
-            );
+            await AdmitSelfAsync();
         }
 
         var settings = new MemberOptions(member, ConnectionOf(Database), link.User, link.Password)
@@ -108,6 +106,29 @@ internal sealed class ElectedMySql(
             RunsEvents = RunsEvents,
         };
         return new MySqlMember(settings, _options.StateFolder, this);
+    }
+
+    // A loaded dump replaces the accounts on every member. The open session keeps its privileges and hides that, but a
+    // term's marker needs a new one.
+    protected override ServerLook Review(VoterState state, ServerLook look)
+    {
+        if (helper is null || !state.IsEnrolled || look is { Role: ServerRole.Down, Problem: null })
+        {
+            return look;
+        }
+
+        // No vote may wait for this check.
+        var interval = look.NeedsRenewal || look.Problem is not null ? UrgentAccountInterval : AccountInterval;
+        if (_accountCheck.IsCompleted && time.GetElapsedTime(_accountCheckedAt) >= interval)
+        {
+            _accountCheck = KeepAccountAsync();
+        }
+
+        // A renewal cuts the followers' links first, and would stop commits if it could not go on.
+        return look with
+        {
+            NeedsRenewal = look.NeedsRenewal && _accountCheck is { IsCompletedSuccessfully: true, Result: true },
+        };
     }
 
     protected override Task<bool> StopServerAsync(TimeSpan timeout) => Task.FromResult(false);
@@ -127,6 +148,53 @@ internal sealed class ElectedMySql(
             Password = database.MySql.Password,
             SslMode = database.MySql.IsMariaDb ? MySqlSslMode.Disabled : MySqlSslMode.Preferred,
         }.ConnectionString;
+
+    private async Task<bool> MayAdmitAsync() =>
+        (await server.QueryAsync("SHOW GRANTS", CancellationToken.None)).Exists(row =>
+            row[0].Contains(" ON *.* ", StringComparison.Ordinal)
+            && row[0].EndsWith("WITH GRANT OPTION", StringComparison.Ordinal)
+        );
+
+    /// <returns>False if the account lacks its privileges, and could not get them back.</returns>
+    private async Task<bool> KeepAccountAsync()
+    {
+        try
+        {
+            await (await HasLostPrivilegesAsync() ? AdmitSelfAsync() : Task.CompletedTask);
+            return true;
+        }
+        catch (ActionFailedException exception)
+        {
+            Log.ElectionStepFailed(_logger, exception.Message);
+            return false;
+        }
+        finally
+        {
+            _accountCheckedAt = time.GetTimestamp();
+        }
+    }
+
+    // A server that is starting, busy or full says nothing about the account.
+    private async Task<bool> HasLostPrivilegesAsync()
+    {
+        try
+        {
+            return !await MayAdmitAsync();
+        }
+        catch (ActionFailedException exception)
+        {
+            return exception.InnerException is MySqlException { ErrorCode: MySqlErrorCode.AccessDenied };
+        }
+    }
+
+    private Task AdmitSelfAsync() =>
+        AskHelperAsync(
+            new()
+            {
+                Step = SetupStep.SetupAdmitVoter,
+                Agent = new() { User = server.User, Password = Database.MySql.Password },
+            }
+        );
 
     private async Task AskHelperAsync(SetupRequest request)
     {

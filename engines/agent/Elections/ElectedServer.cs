@@ -58,7 +58,7 @@ internal abstract class ElectedServer(
             return new(ServerRole.Down);
         }
 
-        var look = await Adapter.LookAsync(state);
+        var look = Review(state, await Adapter.LookAsync(state));
         if (look.Problem is { } problem && problem != _problem)
         {
             Log.ElectionStepFailed(logger, problem);
@@ -165,6 +165,8 @@ internal abstract class ElectedServer(
     protected abstract Task StartServerAsync();
 
     protected virtual Task WhileDownAsync(VoterState state) => Task.CompletedTask;
+
+    protected virtual ServerLook Review(VoterState state, ServerLook look) => look;
 
     protected async Task ConnectAsync()
     {
