@@ -13,7 +13,7 @@ public static class AgentExecutable
             .SingleOrDefault(m => m.Key == "Agent")
             ?.Value
             is { } built
-            ? ["dotnet", built]
+            ? ["dotnet", Choose(built)]
             : ["ham4db-agent"];
 
     /// <summary>False where only the service's package is installed.</summary>
@@ -40,4 +40,11 @@ public static class AgentExecutable
     /// <param name="host">The host that it runs on; null for this machine's own network.</param>
     public static Task<Process> StartWithUsAsync(string configuration, string logFile, NetworkHost? host = null) =>
         ServerLauncher.StartAsync([.. host?.Enter ?? [], .. Command, "--config", configuration], logFile);
+
+    // The form that is compiled ahead starts faster, but not every build makes it.
+    private static string Choose(string built)
+    {
+        var ahead = Path.Combine(Path.GetDirectoryName(built)!, "ahead", Path.GetFileName(built));
+        return File.GetLastWriteTimeUtc(ahead) >= File.GetLastWriteTimeUtc(built) ? ahead : built;
+    }
 }
