@@ -18,6 +18,7 @@ trap 'rm -rf "$work"' EXIT
 
 main() {
   mkdir -p "$folder"
+  find_linker
   functions/web/build.sh >&2
   compile pack functions/cli tool -o "$folder"
   for name in ham4db ham4db-agent; do
@@ -31,15 +32,33 @@ main() {
   sha256sum -- *.deb *.rpm *.tar.gz *.nupkg *.cdx.json | tee SHA256SUMS
 }
 
+# Sets native to the options of a native build, or leaves it empty. Linking against an old glibc keeps older systems supported.
+find_linker() {
+  local root=$PWD/.build/sysroot
+  native=()
+  if [ "$runtime $(uname -m)" != 'linux-x64 x86_64' ] || ! command -v gcc >/dev/null || ! command -v micromamba >/dev/null; then
+    echo 'The client and the agent are not native programs, which needs x64, gcc and micromamba.' >&2
+    return
+  fi
+  mkdir -p .build
+  [ -f "$root/done" ] || { rm -rf "$root" && micromamba create -qy -p "$root" -c conda-forge sysroot_linux-64=2.28 >&2 && touch "$root/done"; }
+  native=(-p:Native=true "-p:SysRoot=$root/x86_64-conda-linux-gnu/sysroot")
+}
+
 lay_out_ham4db() {
   # SELinux labels files below /usr/lib as programs only in a directory named bin.
-  local programs=$usr/lib/ham4db/bin
+  local programs=$usr/lib/ham4db/bin first=ham4db
   compile publish functions/cli folder -r "$runtime" -o "$programs"
   add_demo folder "$programs"
   find "$programs" -type f -exec chmod 0644 {} +
   chmod 0755 "$programs"/{ham4db,createdump}
+  if [ ${#native[@]} -gt 0 ]; then
+    first=ham4db-client
+    compile publish functions/client folder -r "$runtime" -o "$work/client" "${native[@]}"
+    install -m 0755 "$work/client/$first" "$programs"
+  fi
   put bin/ham4db-backup 0755 <packaging/backup.sh
-  ln -s ../lib/ham4db/bin/ham4db "$usr/bin/ham4db"
+  ln -s "../lib/ham4db/bin/$first" "$usr/bin/ham4db"
   # Units and scripts may still use the earlier path.
   ln -s bin/ham4db "$usr/lib/ham4db/ham4db"
   put lib/systemd/system/ham4db.service <packaging/ham4db.service
@@ -60,7 +79,7 @@ lay_out_ham4db() {
 }
 
 lay_out_ham4db-agent() {
-  compile publish engines/agent file -r "$runtime" -o "$work/agent"
+  compile publish engines/agent file -r "$runtime" -o "$work/agent" "${native[@]}"
   put bin/ham4db-agent 0755 <"$work/agent/ham4db-agent"
   put lib/systemd/system/ham4db-agent.service <engines/agent/ham4db-agent.service
   put lib/systemd/system/ham4db-agent.service.d/group.conf <packaging/ham4db-agent/group.conf

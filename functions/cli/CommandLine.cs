@@ -6,6 +6,7 @@ using Ham4Db.Cli.Commands;
 using Ham4Db.Cli.Commands.Setup;
 using Ham4Db.Cli.OldNames;
 using Ham4Db.Cli.Rendering;
+using Ham4Db.Cli.Snapshots;
 using Ham4Db.Engines.Shared.Joining;
 
 namespace Ham4Db.Cli;
@@ -52,6 +53,17 @@ internal static class CommandLine
             return ExitCodes.Usage;
         }
 
+        return await InvokeAsync(parsed, environment, cancellationToken);
+    }
+
+    /// <summary>Runs a command that has been parsed without an error.</summary>
+    /// <returns>One of <see cref="ExitCodes"/>.</returns>
+    public static Task<int> InvokeAsync(
+        ParseResult parsed,
+        CliEnvironment environment,
+        CancellationToken cancellationToken = default
+    )
+    {
         var invocation = new InvocationConfiguration
         {
             Output = environment.Output,
@@ -59,7 +71,7 @@ internal static class CommandLine
             EnableDefaultExceptionHandler = false,
             ProcessTerminationTimeout = CleanUpTime,
         };
-        return await GuardedAsync(() => parsed.InvokeAsync(invocation, cancellationToken), environment);
+        return GuardedAsync(() => parsed.InvokeAsync(invocation, cancellationToken), environment);
     }
 
     private static async Task<int> GuardedAsync(Func<Task<int>> run, CliEnvironment environment)
@@ -110,8 +122,8 @@ internal static class CommandLine
             DiscoverCommand.Create(environment),
             ForgetCommand.Create(environment),
             ClustersCommand.Create(environment),
-            TopologyCommand.Create(environment),
-            AnalysisCommand.Create(environment),
+            TopologyCommand.Create(environment, SnapshotOption.TopologyAsync),
+            AnalysisCommand.Create(environment, SnapshotOption.AnalysisAsync),
             PlanCommand.Create(environment),
             SnapshotCommand.Create(environment),
             RecoverCommand.Create(environment),

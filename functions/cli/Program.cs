@@ -1,3 +1,12 @@
-using Ham4Db.Cli;
+using System.Runtime.CompilerServices;
 
-return await CommandLine.RunAsync(args, CliEnvironment.OfProcess());
+namespace Ham4Db.Cli;
+
+internal static class Program
+{
+    // The native compiler keeps the entry point of a program that the native client refers to, and everything behind it.
+    private static Task<int> Main(string[] args) =>
+        RuntimeFeature.IsDynamicCodeSupported
+            ? CommandLine.RunAsync(args, CliEnvironment.OfProcess())
+            : throw new PlatformNotSupportedException("The manager needs the .NET runtime.");
+}

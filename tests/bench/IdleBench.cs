@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Globalization;
 using Ham4Db.Bench.Rivals;
 using Ham4Db.Topologies;
 
@@ -33,8 +33,8 @@ internal static class IdleBench
             );
             for (var command = 0; command < Commands; command++)
             {
-                var took = await RunStatusAsync(product, service.Address);
-                comparison.Add(product.Name, new() { ["ham4db status, ms"] = took.TotalMilliseconds });
+                var (real, processor) = await RunStatusAsync(product, service.Address);
+                comparison.Add(product.Name, new() { ["ham4db status, ms"] = real, ["its CPU time, ms"] = processor });
             }
         }
 
@@ -42,10 +42,16 @@ internal static class IdleBench
         return 0;
     }
 
-    private static async Task<TimeSpan> RunStatusAsync(Product product, Uri api)
+    /// <returns>The command's duration and its CPU time, in milliseconds.</returns>
+    private static async Task<(double Real, double Processor)> RunStatusAsync(Product product, Uri api)
     {
-        var started = Stopwatch.GetTimestamp();
-        await Shell.RunAsync(product.Service[0], [.. product.Service[1..], "status", "--api", $"{api}"], default);
-        return Stopwatch.GetElapsedTime(started);
+        const string Timed = """TIMEFORMAT='%R %U %S'; { time "$@" >/dev/null; } 2>&1""";
+        var said = await Shell.RunAsync(
+            "bash",
+            ["-c", Timed, "-", .. product.Service, "status", "--api", $"{api}"],
+            default
+        );
+        var times = Array.ConvertAll(said.Split(' '), text => 1000 * double.Parse(text, CultureInfo.InvariantCulture));
+        return (times[0], times[1] + times[2]);
     }
 }

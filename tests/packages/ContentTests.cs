@@ -1,6 +1,7 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Text;
+using Ham4Db.Topologies;
 
 namespace Ham4Db.Packages.Tests;
 
@@ -35,11 +36,30 @@ public sealed class ContentTests(BuiltPackages packages)
     [InlineData("bin/ham4db")]
     [InlineData("lib/ham4db/ham4db")]
     public async Task Both_paths_lead_to_a_directory_that_SELinux_labels_for_programs(string path) =>
-        Assert.EndsWith(
-            "/usr/lib/ham4db/bin/ham4db",
-            await Bash.RunAsync($"realpath -e {packages.Trees}/ham4db/usr/{path}"),
-            StringComparison.Ordinal
+        Assert.Matches(
+            "/usr/lib/ham4db/bin/ham4db(-client)?$",
+            await Bash.RunAsync($"realpath -e {packages.Trees}/ham4db/usr/{path}")
         );
+
+    [Fact]
+    public async Task The_native_client_runs_a_quick_command_alone_and_names_a_missing_full_program()
+    {
+        var client = Path.Combine(Programs, "ham4db-client");
+        Assert.SkipUnless(File.Exists(client), "These packages were built without native programs.");
+        using var alone = new TemporaryFolder();
+
+        var said = await Bash.RunAsync(
+            $"""
+            cp {client} {alone.Path}
+            cd {alone.Path}
+            ./ham4db-client status --api http://127.0.0.1:{FreePorts.Choose()} 2>&1 || echo "status: $?"
+            ./ham4db-client up 2>&1 || echo "up: $?"
+            """
+        );
+
+        Assert.Contains("status: 3\n", said, StringComparison.Ordinal);
+        Assert.EndsWith("Reinstall the package.\nup: 1", said, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task Every_file_has_its_checksum()

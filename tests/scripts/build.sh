@@ -50,7 +50,7 @@ need() {
 
 install_programs() {
   local programs=(ip:iproute2 setpriv:util-linux setsid:util-linux nsenter:util-linux nft:nftables faketime:faketime sqlite3:sqlite3 mkfs.ext4:e2fsprogs losetup:mount)
-  [ $tier = quick ] || programs+=(chromium-headless-shell:chromium-headless-shell rpmbuild:rpm mmdebstrap:mmdebstrap apt-ftparchive:apt-utils)
+  [ $tier = quick ] || programs+=(chromium-headless-shell:chromium-headless-shell rpmbuild:rpm gcc:gcc mmdebstrap:mmdebstrap apt-ftparchive:apt-utils)
   need "${programs[@]}"
 }
 

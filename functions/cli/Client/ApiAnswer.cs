@@ -16,7 +16,8 @@ internal sealed record ApiAnswer(HttpStatusCode Status, string Text, JsonElement
         try
         {
             var json = IsEnvelope ? Json.GetProperty("Details") : Json;
-            return json.Deserialize<T>(ApiJson.Options) ?? throw new JsonException("the response is null");
+            return json.Deserialize(ApiJson.Options.GetTypeInfo<T>())
+                ?? throw new JsonException("the response is null");
         }
         catch (JsonException exception)
         {

@@ -31,7 +31,10 @@ internal sealed record ClientSettings(string Api, string Token, string Authority
     {
         try
         {
-            var settings = JsonSerializer.Deserialize<ClientSettings>(File.ReadAllText(path));
+            var settings = JsonSerializer.Deserialize(
+                File.ReadAllText(path),
+                ClientSettingsJson.Default.ClientSettings
+            );
             return settings is { Api: not null, Token: not null, Authority: not null }
                 ? settings
                 : throw new JsonException("It needs Api, Token and Authority.");

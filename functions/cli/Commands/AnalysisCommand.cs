@@ -8,7 +8,7 @@ namespace Ham4Db.Cli.Commands;
 /// <summary><c>analysis</c>: what is wrong.</summary>
 internal static class AnalysisCommand
 {
-    public static Command Create(CliEnvironment environment)
+    public static Command Create(CliEnvironment environment, SnapshotAnswer? fromSnapshot)
     {
         var cluster = ClusterArgument.Create("Show only this cluster.", isOptional: true);
         var snapshot = SnapshotOption.Create();
@@ -16,16 +16,12 @@ internal static class AnalysisCommand
             "analysis",
             "Show findings and warnings about the topology.",
             environment,
-            [cluster, snapshot],
+            fromSnapshot is null ? [cluster] : [cluster, snapshot],
             async (run, cancellationToken) =>
             {
-                if (run.Parsed.GetValue(snapshot) is { } file)
+                if (fromSnapshot is not null && run.Parsed.GetValue(snapshot) is { } file)
                 {
-                    var told = await SnapshotOption.AnswerAsync(
-                        file,
-                        fleet => fleet.Analysis(run.Parsed.GetValue(cluster) is { } named ? fleet.Find(named) : null),
-                        cancellationToken
-                    );
+                    var told = await fromSnapshot(file, run.Parsed.GetValue(cluster), cancellationToken);
                     await run.ShowAsync(told, answer =>
                         AnalysisView.Show(
                             run.Screen,

@@ -10,7 +10,7 @@ internal static class ProblemsCommand
     public static IEnumerable<Command> Create(CliEnvironment environment) =>
         [Problems(environment), ControlReplicas(environment)];
 
-    private static Command Problems(CliEnvironment environment)
+    public static Command Problems(CliEnvironment environment)
     {
         var cluster = ClusterArgument.Create("Show only this cluster.", isOptional: true);
         return ClientCommand.Create(

@@ -2,16 +2,13 @@ using System.CommandLine;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Cli.Snapshots;
-using Ham4Db.Functions.Api;
-using PastTopologyView = Ham4Db.Cli.Rendering.PastTopologyView;
-using TopologyView = Ham4Db.Cli.Rendering.TopologyView;
 
 namespace Ham4Db.Cli.Commands;
 
 /// <summary><c>topology</c>: who replicates from whom.</summary>
 internal static class TopologyCommand
 {
-    public static Command Create(CliEnvironment environment)
+    public static Command Create(CliEnvironment environment, SnapshotAnswer? fromSnapshot)
     {
         var cluster = ClusterArgument.Create("Show this cluster only.", isOptional: true);
         var at = new Option<string>("--at")
@@ -24,17 +21,13 @@ internal static class TopologyCommand
             "topology",
             "Show the replication topology.",
             environment,
-            [cluster, at, snapshot],
+            fromSnapshot is null ? [cluster, at] : [cluster, at, snapshot],
             async (run, cancellationToken) =>
             {
-                if (run.Parsed.GetValue(snapshot) is { } file)
+                if (fromSnapshot is not null && run.Parsed.GetValue(snapshot) is { } file)
                 {
                     var named = run.Parsed.GetValue(cluster);
-                    var told = await SnapshotOption.AnswerAsync(
-                        file,
-                        fleet => named is null ? fleet.Instances() : SnapshotFleet.Cluster(fleet.Find(named)),
-                        cancellationToken
-                    );
+                    var told = await fromSnapshot(file, named, cancellationToken);
                     await run.ShowAsync(told, answer => Show(run.Screen, answer, isOne: named is not null, []));
                     return;
                 }

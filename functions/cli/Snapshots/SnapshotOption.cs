@@ -19,6 +19,18 @@ internal static class SnapshotOption
             HelpName = "file",
         };
 
+    /// <inheritdoc cref="SnapshotAnswer"/>
+    public static Task<ApiAnswer> TopologyAsync(string path, string? cluster, CancellationToken cancellationToken) =>
+        AnswerAsync(
+            path,
+            fleet => cluster is null ? fleet.Instances() : SnapshotFleet.Cluster(fleet.Find(cluster)),
+            cancellationToken
+        );
+
+    /// <inheritdoc cref="SnapshotAnswer"/>
+    public static Task<ApiAnswer> AnalysisAsync(string path, string? cluster, CancellationToken cancellationToken) =>
+        AnswerAsync(path, fleet => fleet.Analysis(cluster is null ? null : fleet.Find(cluster)), cancellationToken);
+
     /// <summary>Reads the file and answers of it.</summary>
     /// <exception cref="CliException">It cannot be read, or has no answer.</exception>
     public static async Task<ApiAnswer> AnswerAsync(

@@ -17,6 +17,19 @@ public sealed class ThreeHostTests(Supplies supplies)
 
         Assert.Equal("7", await lab.ShowAsync("db2", "lock_wait_timeout"));
         Assert.InRange(Manual.ThreeHosts.Count(), 1, 12);
+
+        // The native client has code only for the responses that it was compiled for.
+        await lab.UntilAsync("db1", "ham4db check");
+        await lab.RunAsync(
+            "db1",
+            """
+            for command in status agents analysis clusters managers problems recoveries topology; do ham4db $command; done
+            ham4db status shop
+            ham4db topology shop
+            ham4db topology shop --at "$(date -u +%FT%TZ)"
+            ham4db recoveries "$(ham4db recoveries --json | grep -oP '"uid": *"\K[0-9a-f]{8}' | sed -n 1p)"
+            """
+        );
     }
 
     [Theory, LongData("mariadb"), LongData("postgresql")]

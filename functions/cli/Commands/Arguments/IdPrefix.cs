@@ -81,5 +81,5 @@ internal static class IdPrefix
         }
     }
 
-    private sealed record Row(string Uid);
+    internal sealed record Row(string Uid);
 }
