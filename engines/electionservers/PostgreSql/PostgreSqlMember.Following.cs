@@ -11,6 +11,8 @@ public sealed partial class PostgreSqlMember
     // No term's commits wait for this name.
     private const string CascadeName = "ham4db_cascade";
 
+    private volatile TaskCompletionSource<SourceLook?>? _interruption;
+
     /// <summary>Does nothing, because any standby may stream from another.</summary>
     public Task DonateAsync(TermRecord record) => Task.CompletedTask;
 
@@ -37,8 +39,15 @@ public sealed partial class PostgreSqlMember
         );
     }
 
-    /// <summary>Asks over the replication protocol, which is all that <c>pg_hba.conf</c> may allow the account.</summary>
+    /// <summary>A seal ends the wait, because the primary may be dead, and the next term must not wait for its timeout.</summary>
     public async Task<SourceLook?> AskSourceAsync(TermRecord record)
+    {
+        var interruption = _interruption = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        return await await Task.WhenAny(ReadSourceAsync(record), interruption.Task);
+    }
+
+    // The replication protocol is all that pg_hba.conf may allow the account.
+    private async Task<SourceLook?> ReadSourceAsync(TermRecord record)
     {
         var own = _lastState!;
         try

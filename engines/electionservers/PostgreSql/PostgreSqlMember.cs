@@ -134,6 +134,7 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
     public async Task SealAsync()
     {
         _proof = null;
+        _interruption?.TrySetResult(null);
         try
         {
             var state = await _session.LookAsync(ReadStateAsync);
