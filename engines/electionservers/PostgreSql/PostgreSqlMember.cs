@@ -117,10 +117,11 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
 
         // Its standbys change their names one after the other.
         var names = string.Join(", ", others.Concat(state.Duty == Duty.Lead ? AcknowledgerNames(record) : []));
+
+        // A follower that a restart has sealed may acknowledge again, unless it has promised a later term or has resigned.
+        var mayFollow = state.Duty == Duty.Follow || (state.Promised == state.Acted && state.Charter.Number > 0);
         var name =
-            record.Rules.Find(options.Name) is null || state.Duty != Duty.Follow
-                ? CascadeName
-                : OrdinaryName(record, options.Name);
+            record.Rules.Find(options.Name) is not null && mayFollow ? OrdinaryName(record, options.Name) : CascadeName;
         var link = new Link(state.Route.Source ?? TermLink(record).Address, name, !state.Route.Receives);
         return new()
         {
