@@ -1,11 +1,17 @@
 using System.Net.Sockets;
 using Ham4Db.Agent.Protocol;
 using Ham4Db.Agents;
+using Ham4Db.Functions.Fleet;
 
 namespace Ham4Db.Functions.Work;
 
 /// <summary>Tests every connection that a cluster needs, before anything is changed.</summary>
-internal sealed class PortSurvey(SetupAgents agents, Enrollment enrollment, TimeProvider time)
+internal sealed class PortSurvey(
+    SetupAgents agents,
+    Enrollment enrollment,
+    ManagerHeartbeats heartbeats,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
@@ -38,15 +44,25 @@ internal sealed class PortSurvey(SetupAgents agents, Enrollment enrollment, Time
         var peers = hosts
             .Where(other => other != host)
             .SelectMany(PeerPorts, (other, port) => new SetupTarget { Host = other.Name, Port = port });
-        var managers = enrollment
-            .ManagerUrls.Select(url => new Uri(url))
-            .Select(url => new SetupTarget { Host = url.IdnHost, Port = url.Port });
+        var managers = ListRunningManagers().Select(url => new SetupTarget { Host = url.IdnHost, Port = url.Port });
         var answer = await agents.AskAsync(
             host,
             new() { Step = SetupStep.SetupConnect, Targets = { peers, managers } },
             cancellationToken
         );
         return answer.Problems.Select(problem => $"{host.Name} {AgentFailures.Clean(problem)}");
+    }
+
+    // A lost host takes its manager with it, and must still be replaceable. Behind a proxy, no heartbeat has the URL.
+    private List<Uri> ListRunningManagers()
+    {
+        var all = enrollment.ManagerUrls.Select(url => new Uri(url)).ToList();
+        var running = all.FindAll(url =>
+            heartbeats.Living.Any(manager =>
+                Uri.TryCreate(manager.Address, UriKind.Absolute, out var own) && own == url
+            )
+        );
+        return running.Count > 0 ? running : all;
     }
 
     private async Task<string?> TestAsync(JoinedHost host, CancellationToken cancellationToken)
