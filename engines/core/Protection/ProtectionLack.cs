@@ -23,4 +23,7 @@ public sealed record ProtectionLack(string Code, string Description, string Reme
 
     /// <summary>Whether only a change of an application's privileges can end it.</summary>
     public bool IsAboutPrivileges() => Code == LackCode.PrivilegedAccounts;
+
+    /// <summary>Whether replicas do not renew the primary's write lease.</summary>
+    public bool IsAboutWitnesses() => Code == LackCode.MissingWitnesses;
 }

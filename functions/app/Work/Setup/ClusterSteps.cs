@@ -165,9 +165,10 @@ internal sealed class ClusterSteps(
                     .Where(lack => !IsFromFailedHost(lack)),
             ];
 
-        // A member that is down may have acknowledged commits, so it also blocks a failover.
+        // A member that is down may have acknowledged commits, so it also blocks a failover. The write lease
+        // changes its witnesses only with the consent of every manager, and the lost host may have had one.
         bool IsFromFailedHost(ProtectionLack lack) =>
-            lack.BlocksFailover()
+            lack.BlocksFailover() || lack.IsAboutWitnesses()
                 ? topology.Members.Keys.Any(IsBeingReplaced)
                 : lack.Servers.Count > 0 && lack.Servers.All(IsBeingReplaced);
 
