@@ -41,7 +41,11 @@ find_linker() {
     return
   fi
   mkdir -p .build
-  [ -f "$root/done" ] || { rm -rf "$root" && micromamba create -qy -p "$root" -c conda-forge sysroot_linux-64=2.28 >&2 && touch "$root/done"; }
+  if [ ! -f "$root/done" ]; then
+    rm -rf "$root"
+    micromamba create -qy -p "$root" -c conda-forge sysroot_linux-64=2.28 >&2
+    touch "$root/done"
+  fi
   native=(-p:Native=true "-p:SysRoot=$root/x86_64-conda-linux-gnu/sysroot")
 }
 

@@ -10,6 +10,8 @@ public sealed class ContentTests(BuiltPackages packages)
 {
     private string Programs => Path.Combine(packages.Trees, "ham4db/usr/lib/ham4db/bin");
 
+    private string Client => Path.Combine(Programs, "ham4db-client");
+
     [Theory]
     [InlineData("ham4db")]
     [InlineData("ham4db-agent")]
@@ -36,21 +38,21 @@ public sealed class ContentTests(BuiltPackages packages)
     [InlineData("bin/ham4db")]
     [InlineData("lib/ham4db/ham4db")]
     public async Task Both_paths_lead_to_a_directory_that_SELinux_labels_for_programs(string path) =>
-        Assert.Matches(
-            "/usr/lib/ham4db/bin/ham4db(-client)?$",
-            await Bash.RunAsync($"realpath -e {packages.Trees}/ham4db/usr/{path}")
+        Assert.EndsWith(
+            $"/usr/lib/ham4db/bin/{(path == "bin/ham4db" && File.Exists(Client) ? "ham4db-client" : "ham4db")}",
+            await Bash.RunAsync($"realpath -e {packages.Trees}/ham4db/usr/{path}"),
+            StringComparison.Ordinal
         );
 
     [Fact]
     public async Task The_native_client_runs_a_quick_command_alone_and_names_a_missing_full_program()
     {
-        var client = Path.Combine(Programs, "ham4db-client");
-        Assert.SkipUnless(File.Exists(client), "These packages were built without native programs.");
+        Assert.SkipUnless(File.Exists(Client), "These packages were built without native programs.");
         using var alone = new TemporaryFolder();
 
         var said = await Bash.RunAsync(
             $"""
-            cp {client} {alone.Path}
+            cp {Client} {alone.Path}
             cd {alone.Path}
             ./ham4db-client status --api http://127.0.0.1:{FreePorts.Choose()} 2>&1 || echo "status: $?"
             ./ham4db-client up 2>&1 || echo "up: $?"

@@ -44,7 +44,15 @@ public static class AgentExecutable
     // The form that is compiled ahead starts faster, but not every build makes it.
     private static string Choose(string built)
     {
-        var ahead = Path.Combine(Path.GetDirectoryName(built)!, "ahead", Path.GetFileName(built));
-        return File.GetLastWriteTimeUtc(ahead) >= File.GetLastWriteTimeUtc(built) ? ahead : built;
+        var folder = Path.GetDirectoryName(built)!;
+
+        // A change of a library alone does not rewrite the agent's own file.
+        var libraries = Directory.Exists(folder) ? Directory.GetFiles(folder, "Ham4Db.*.dll") : [];
+        var isCurrent = libraries
+            .Append(built)
+            .All(file => File.GetLastWriteTimeUtc(Ahead(file)) >= File.GetLastWriteTimeUtc(file));
+        return isCurrent ? Ahead(built) : built;
+
+        string Ahead(string file) => Path.Combine(folder, "ahead", Path.GetFileName(file));
     }
 }

@@ -27,7 +27,8 @@ public sealed class ThreeHostTests(Supplies supplies)
             ham4db status shop
             ham4db topology shop
             ham4db topology shop --at "$(date -u +%FT%TZ)"
-            ham4db recoveries "$(ham4db recoveries --json | grep -oP '"uid": *"\K[0-9a-f]{8}' | sed -n 1p)"
+            uid=$(ham4db recoveries --json | grep -oP '"uid": *"\K[0-9a-f]{8}' | sed -n 1p)
+            ham4db recoveries "${uid:?}"
             """
         );
     }
