@@ -58,8 +58,11 @@ internal sealed class MySqlSetup(MySqlHost host) : IServerSetup
                 await RestoreAsync(running, accounts.Restore(request));
                 break;
             case SetupStep.SetupAdmitVoter:
+                // An election may have opened the server meanwhile, and must not be undone.
                 string[] relock =
-                    running.GetValueOrDefault("super_read_only") == "ON" ? ["SET GLOBAL super_read_only = ON"] : [];
+                    running.GetValueOrDefault("super_read_only") == "ON"
+                        ? ["SET GLOBAL super_read_only = @@global.read_only"]
+                        : [];
                 await RunUnloggedAsync(running, [.. accounts.AdmitVoter(request), .. relock]);
                 break;
             case SetupStep.SetupTakeOver:
