@@ -109,5 +109,14 @@ public sealed class PromotionRulesTests
         Assert.Equal("", Judge(Facts(null, Hit(FaultKind.Takeover, Old, 49, 52)) with { Fences = fences }));
     }
 
+    [Fact]
+    public void A_killed_primary_that_returns_read_only_after_its_successors_first_commit_was_not_fenced()
+    {
+        var failover = Facts(11.4, Hit(FaultKind.Kill, Old, 10, 11.3));
+
+        Assert.Equal("", Judge(failover with { Fences = [new Fence(Old, At(11.5))] }));
+        Assert.Equal("StaleDecision", Judge(failover with { Fences = [new Fence(New, At(50))] }));
+    }
+
     private static string Judge(RoundFacts facts) => PromotionRules.Judge(facts).Kinds();
 }

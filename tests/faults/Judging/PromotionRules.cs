@@ -164,8 +164,9 @@ internal static class PromotionRules
     {
         var term = new Span(facts.TermStart(fence.At), fence.At);
         var next = facts.Promotions.FirstOrDefault(promotion => promotion.At >= fence.At);
-        // The rule for promotions judges a fence that is a step of one.
-        var isStep = next is not null && next.At - fence.At <= Rules.InFlight;
+        // The rule for promotions judges a fence that is a step of one. A commit can date that before the judge's look.
+        var isStep =
+            (next is not null && next.At - fence.At <= Rules.InFlight) || facts.PrimaryAt(fence.At) != fence.Server;
         var recent = new Span(fence.At - Rules.Outage, fence.At).Common(term);
         var hasTrouble =
             facts.TroublesOf(fence.Server, recent).Any()
