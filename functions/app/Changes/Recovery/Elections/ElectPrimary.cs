@@ -37,9 +37,10 @@ public sealed class ElectPrimary(
     [Function(DurableNames.ElectPrimary)]
     public async Task<RecoveryOutcome> RunAsync([ActivityTrigger] RecoveryStepInput input, FunctionContext context)
     {
+        using var hostedStore = new HostedStore(store, input, time);
         try
         {
-            return await ElectAsync(input, context.CancellationToken);
+            return await ElectAsync(input, hostedStore, context.CancellationToken);
         }
         catch (Exception exception)
             when (exception is InstanceOperationException or InstanceUnreachableException or RecoveryStoppedException)
@@ -60,7 +61,11 @@ public sealed class ElectPrimary(
             Plan = input.Plan,
         };
 
-    private async Task<RecoveryOutcome> ElectAsync(RecoveryStepInput input, CancellationToken cancellationToken)
+    private async Task<RecoveryOutcome> ElectAsync(
+        RecoveryStepInput input,
+        HostedStore hostedStore,
+        CancellationToken cancellationToken
+    )
     {
         var (request, startedAt) = (input.Request, time.GetUtcNow());
         var state = await store.States.GetAsync(request.ClusterId, cancellationToken);
@@ -104,8 +109,10 @@ public sealed class ElectPrimary(
             intent = intent with { SwitchTo = $"{plan.Candidate}" };
 
             // The manager that made the plan may have used up the budget, so another only completes its pause.
-            var pauses = isDue && !input.HasInheritedPlan;
-            await (pauses ? switchovers.PauseAsync(input, topology, newest, cancellationToken) : Task.CompletedTask);
+            if (isDue && !input.HasInheritedPlan)
+            {
+                await switchovers.PauseAsync(input, hostedStore, topology, newest, cancellationToken);
+            }
         }
         else if (
             isDue

@@ -21,8 +21,9 @@ public sealed class ElectedSwitchover(
 
     /// <summary>Lets the candidate catch up, holds the routers, and pauses the primary.</summary>
     /// <exception cref="InstanceOperationException">The switchover must not continue.</exception>
-    public async Task PauseAsync(
+    internal async Task PauseAsync(
         RecoveryStepInput input,
+        HostedStore hostedStore,
         ClusterTopology topology,
         TermRecord record,
         CancellationToken cancellationToken
@@ -31,6 +32,7 @@ public sealed class ElectedSwitchover(
         var plan = input.Plan!;
         var budget = Switchover.BudgetOf(plan);
         await using var old = await sessions.OpenAsync(input.Ticket, plan.OldPrimary, cancellationToken);
+        await hostedStore.LocateAsync(old, cancellationToken);
         await using (var candidate = await sessions.OpenAsync(input.Ticket, plan.Candidate!.Value, cancellationToken))
         {
             await catchUp.BeforeElectionAsync(input, old, candidate, cancellationToken);
@@ -42,7 +44,17 @@ public sealed class ElectedSwitchover(
                 $"The agent of {plan.OldPrimary} does not respond. Writes were not stopped."
             );
         var startedAt = time.GetUtcNow();
-        var left = (budget - await routers.HoldAsync(input.Ticket, budget, cancellationToken)) * ShareOfBudget;
+        var held = await routers.HoldAsync(input.Ticket, budget, cancellationToken);
+        var leaving = time.GetTimestamp();
+        await hostedStore.LeaveAsync();
+        var left = (budget - held - time.GetElapsedTime(leaving)) * ShareOfBudget;
+        if (left <= TimeSpan.Zero)
+        {
+            throw new InstanceOperationException(
+                "The store did not respond within the budget. Writes were not stopped."
+            );
+        }
+
         var pausing = agent.PauseAsync(record.Term, left, report.Ticket);
         var obstacles = await ClearTheWayAsync(old, pausing, budget, cancellationToken);
         var isPaused = await pausing is not null;

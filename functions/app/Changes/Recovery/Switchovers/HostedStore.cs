@@ -6,7 +6,7 @@ namespace Ham4Db.Functions.Changes;
 
 /// <summary>
 /// Lets one switchover continue if the shared store is on the primary whose writes it stops. Until this is disposed, the
-/// manager then works on its local copy, and the locks on the servers keep other managers out.
+/// manager then works on its local copy, so that neither the promotion nor the routers wait for the store to move.
 /// </summary>
 internal sealed class HostedStore(FleetStore store, RecoveryStepInput input, TimeProvider time) : IDisposable
 {
@@ -36,7 +36,17 @@ internal sealed class HostedStore(FleetStore store, RecoveryStepInput input, Tim
     }
 
     /// <summary>Changes to the local copy if the write stop would stop the store too.</summary>
-    public async Task LeaveAsync(CancellationToken cancellationToken)
+    public async Task LeaveAsync()
+    {
+        if (_isOnOldPrimary)
+        {
+            await store.Shared!.LeaveAsync("A switchover is stopping the writes of the server that holds the store.");
+            IsLeft = true;
+        }
+    }
+
+    /// <summary>The same for a switchover without an election, which another manager continues from its recorded steps.</summary>
+    public async Task RecordAndLeaveAsync(CancellationToken cancellationToken)
     {
         if (!_isOnOldPrimary)
         {
@@ -52,8 +62,7 @@ internal sealed class HostedStore(FleetStore store, RecoveryStepInput input, Tim
         try
         {
             await Task.WhenAll(intents.Select(intent => store.Steps.SaveAsync(intent, cancellationToken)));
-            await store.Shared!.LeaveAsync("A switchover is stopping the writes of the server that holds the store.");
-            IsLeft = true;
+            await LeaveAsync();
         }
         finally
         {

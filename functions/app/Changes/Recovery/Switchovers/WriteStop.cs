@@ -59,7 +59,7 @@ public sealed class WriteStop(
     {
         var held = await routers.HoldAsync(switchover.Ticket, switchover.Budget, cancellationToken);
         var leaving = time.GetTimestamp();
-        await switchover.Store.LeaveAsync(cancellationToken);
+        await switchover.Store.RecordAndLeaveAsync(cancellationToken);
         var left = (switchover.Budget * ShareOfBudget) - held - time.GetElapsedTime(leaving);
         using var budget = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(budget.Token, cancellationToken);
