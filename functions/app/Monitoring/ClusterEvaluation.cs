@@ -10,6 +10,7 @@ namespace Ham4Db.Functions.Monitoring;
 public sealed class ClusterEvaluation(
     MonitoredCluster cluster,
     FullProbes probes,
+    QuietRounds quiet,
     RecoveryTrigger trigger,
     TermExchange terms,
     PauseUpkeep pause,
@@ -41,6 +42,7 @@ public sealed class ClusterEvaluation(
 
     private readonly SemaphoreSlim _running = new(1, 1);
     private (string? Recovery, long? Epoch, string? Operation) _last;
+    private bool _lacksPositions;
 
     /// <summary>Evaluates after regular probes.</summary>
     public Task RunAsync(DurableTaskClient client, CancellationToken cancellationToken) =>
@@ -72,7 +74,10 @@ public sealed class ClusterEvaluation(
         await _running.WaitAsync(cancellationToken);
         try
         {
+            _lacksPositions |= quiet.IsQuiet;
+            quiet.End();
             await RefreshAsync(await cluster.ReadStateAsync(isToAct: isUrgent, cancellationToken), cancellationToken);
+            IReadOnlyList<ClusterMember>? members = !isUrgent && quiet.ArePossible ? [.. cluster.Members] : null;
             var topology =
                 silent.Count == 0
                     ? cluster.Compose()
@@ -94,7 +99,11 @@ public sealed class ClusterEvaluation(
             {
                 cluster.Instances.GetValueOrDefault(key)?.LookAgain(time.GetSteadyNow());
             }
-            await ActAsync(topology, findings, silent, client, cancellationToken);
+            var isComplete = await ActAsync(topology, findings, silent, client, cancellationToken);
+            if (members is not null && isComplete && IsSettled(findings))
+            {
+                quiet.Settle(members, topology);
+            }
         }
         finally
         {
@@ -102,7 +111,8 @@ public sealed class ClusterEvaluation(
         }
     }
 
-    private async Task ActAsync(
+    /// <returns>Whether every part has had its turn.</returns>
+    private async Task<bool> ActAsync(
         ClusterTopology topology,
         IReadOnlyList<Finding> findings,
         IReadOnlyList<ReceiverProgress> silent,
@@ -114,7 +124,7 @@ public sealed class ClusterEvaluation(
         if (pause.IsPaused)
         {
             await OnlyReportAsync(topology, findings, client, cancellationToken);
-            return;
+            return false;
         }
 
         // A full disk holds no election back.
@@ -141,7 +151,7 @@ public sealed class ClusterEvaluation(
                 await terms.TryAdoptAsync(client, cancellationToken);
             }
 
-            return;
+            return false;
         }
 
         var record = await writer.DescribeAsync(topology, findings, cancellationToken);
@@ -151,7 +161,7 @@ public sealed class ClusterEvaluation(
             await writer.WriteAsync(record, topology, cancellationToken);
             if (await terms.TryAdoptAsync(client, cancellationToken))
             {
-                return;
+                return false;
             }
         }
 
@@ -159,7 +169,7 @@ public sealed class ClusterEvaluation(
         if (pause.IsPaused)
         {
             await writer.WriteAsync(record, topology, cancellationToken);
-            return;
+            return false;
         }
         terms.Offer();
         await orphans.ResumeAsync(record, topology, client, cancellationToken);
@@ -168,11 +178,18 @@ public sealed class ClusterEvaluation(
         if (await unsettled.TryResumeAsync(topology, client, cancellationToken))
         {
             await writer.WriteAsync(record, topology, cancellationToken);
-            return;
+            return false;
+        }
+
+        // A recovery reads the primary's last position from the store.
+        if (_lacksPositions && IsAnythingToDecide(findings))
+        {
+            await writer.WriteAsync(record, topology, cancellationToken);
         }
 
         await trigger.StartAsync(record, topology, silent, client, cancellationToken);
         await writer.WriteAsync(record, topology, cancellationToken);
+        _lacksPositions = false;
         await primaries.RunAsync(record, topology);
         await detections.SignalAsync(record, topology, client, cancellationToken);
         await (
@@ -185,6 +202,7 @@ public sealed class ClusterEvaluation(
         await health.RunAsync(record, topology, client, cancellationToken);
         await protection.RunAsync(record, topology, client, cancellationToken);
         await stalls.CheckAsync(record, client, cancellationToken);
+        return true;
     }
 
     private async Task OnlyReportAsync(
@@ -211,6 +229,11 @@ public sealed class ClusterEvaluation(
 
     private IReadOnlyList<Finding> Analyze(ClusterTopology topology) =>
         FailureAnalysis.Analyze(topology, Policies.ForAnalysis(options, topology), time.GetUtcNow());
+
+    private bool IsSettled(IReadOnlyList<Finding> findings) =>
+        findings.All(finding => finding.Code == AnalysisCode.NoProblem)
+        && !IsAnythingToDecide(findings)
+        && reconciler.IsIdle;
 
     private bool IsAnythingToDecide(IReadOnlyList<Finding> findings) =>
         findings.Any(f => f.Action != FindingAction.None)

@@ -18,6 +18,8 @@ public sealed class ClusterMonitor(
     FenceRelay relay,
     MonitorInbox inbox,
     ClusterEvaluation evaluation,
+    QuietRounds quiet,
+    ClusterStateWriter writer,
     PseudoGtidInjector pseudoGtid,
     PeriodicAccessCheck access,
     DiskWatch disks,
@@ -132,10 +134,11 @@ public sealed class ClusterMonitor(
 
     private void BeginWatches(CancellationToken cancellationToken)
     {
-        access.Begin(cluster.Topology, cancellationToken);
-        disks.Begin(cluster.Topology, cancellationToken);
-        setups.Begin(cluster.Topology, cancellationToken);
-        slots.Begin(cancellationToken);
+        var topology = quiet.Topology;
+        access.Begin(topology, cancellationToken);
+        disks.Begin(topology, cancellationToken);
+        setups.Begin(topology, cancellationToken);
+        slots.Begin(topology, cancellationToken);
     }
 
     private async Task RunRoundAsync(
@@ -144,11 +147,18 @@ public sealed class ClusterMonitor(
         CancellationToken cancellationToken
     )
     {
+        // Whoever has asked for a probe waits for its result in the store.
+        var maySkip = quiet.ArePossible && !writer.IsHeartbeatDue && !due.Any(instance => instance.IsWanted);
         await probes.ProbeAsync(due, cancellationToken);
-        await evaluation.RunAsync(client, cancellationToken);
-        pseudoGtid.WriteIfDue(cluster.Topology, cancellationToken);
+        var isSkipped = maySkip && quiet.TrySkip(await cluster.ReadStateAsync(isToAct: false, cancellationToken));
+        if (!isSkipped)
+        {
+            await evaluation.RunAsync(client, cancellationToken);
+        }
+
+        pseudoGtid.WriteIfDue(quiet.Topology, cancellationToken);
         BeginWatches(cancellationToken);
-        if (_reconciling.IsCompleted && !pause.IsPaused)
+        if (!isSkipped && _reconciling.IsCompleted && !pause.IsPaused)
         {
             _reconciling = LogFailureAsync(() =>
                 membership.RunAsync(cluster.Id, [.. cluster.Members], client, cancellationToken)

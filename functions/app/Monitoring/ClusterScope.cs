@@ -11,6 +11,7 @@ public static class ClusterScope
         services
             .AddScoped<MonitoredCluster>()
             .AddScoped<FullProbes>()
+            .AddScoped<QuietRounds>()
             .AddScoped<LivenessChecks>()
             .AddScoped<StalledTickPings>()
             .AddScoped<FailureConfirmation>()

@@ -16,6 +16,7 @@ public sealed class ClusterStateWriter(
     SetupWatch setups,
     ElectionWatch elections,
     ElectionCharter charter,
+    QuietRounds quiet,
     OwnParts parts,
     VirtualIpWatch virtualIps,
     FleetStore store,
@@ -31,8 +32,16 @@ public sealed class ClusterStateWriter(
     private readonly TopologyRecorder _history = new(store, time);
     private ClusterRecord? _written;
     private string? _described;
-    private long? _heartbeatAt;
+    private (long At, TimeSpan Interval)? _heartbeat;
     private DateTimeOffset _rewrittenAt;
+
+    /// <summary>Whether the next write includes a heartbeat. It comes a round early rather than late.</summary>
+    public bool IsHeartbeatDue =>
+        _heartbeat is not var (at, interval)
+        || interval != HeartbeatInterval
+        || time.GetElapsedTime(at) >= interval - TimeSpan.FromSeconds(options.InstancePollSeconds / 2.0);
+
+    private TimeSpan HeartbeatInterval => quiet.ArePossible ? QuietRounds.Longest : store.HeartbeatInterval;
 
     /// <summary>Makes the cluster's row.</summary>
     public async Task<ClusterRecord> DescribeAsync(
@@ -143,7 +152,6 @@ public sealed class ClusterStateWriter(
         }
     }
 
-    // Where each write is paid for one in a while must do; a round earlier rather than later.
     private async Task WriteHeartbeatAsync(CancellationToken cancellationToken)
     {
         // A busy manager discards its first probes, and must not vouch for the rows that it has only loaded.
@@ -152,21 +160,17 @@ public sealed class ClusterStateWriter(
             return;
         }
 
-        var interval = store.HeartbeatInterval;
-        // By what no change of the clock moves.
-        if (
-            _heartbeatAt is { } last
-            && time.GetElapsedTime(last) < interval - TimeSpan.FromSeconds(options.InstancePollSeconds / 2.0)
-        )
+        if (!IsHeartbeatDue)
         {
             return;
         }
-        var now = time.GetTimestamp();
+
+        var (now, interval) = (time.GetTimestamp(), HeartbeatInterval);
         await store.Heartbeats.UpsertAsync(
             cluster.Id,
             new Heartbeat(time.GetUtcNow(), managers.ProcessName, (int)interval.TotalSeconds),
             cancellationToken
         );
-        _heartbeatAt = now;
+        _heartbeat = (now, interval);
     }
 }

@@ -7,6 +7,7 @@ namespace Ham4Db.Functions.Monitoring;
 public sealed class LivenessChecks(
     MonitoredCluster cluster,
     FullProbes probes,
+    QuietRounds quiet,
     FailureConfirmation confirmation,
     ClusterEvaluation evaluation,
     UnfencedPrimaryWatch unfenced,
@@ -24,7 +25,7 @@ public sealed class LivenessChecks(
     /// <summary>Pings them at least once, and on until <paramref name="end"/>.</summary>
     public Task RunAsync(DurableTaskClient client, DateTimeOffset end, CancellationToken cancellationToken)
     {
-        var topology = cluster.Topology;
+        var topology = quiet.Topology;
         var targets = cluster.Instances.Values.Where(i => IsPinged(topology, i)).ToList();
         return Task.WhenAll(
             targets.Select(target => PingAsync(target, PollOf(topology, target), client, end, cancellationToken))
@@ -33,7 +34,7 @@ public sealed class LivenessChecks(
 
     /// <summary>Whether the primary closes its connection within a poll.</summary>
     public async Task<bool> PrimaryDisconnectsAsync(CancellationToken cancellationToken) =>
-        cluster.Topology.Primary is { } primary
+        quiet.Topology.Primary is { } primary
         && await DisconnectsAsync(primary.Key, interval.Current + TickJitter, cancellationToken);
 
     private async Task<bool> DisconnectsAsync(InstanceKey key, TimeSpan within, CancellationToken cancellationToken)
@@ -47,8 +48,9 @@ public sealed class LivenessChecks(
     private bool IsPinged(ClusterTopology topology, InstanceProbeState instance) =>
         !instance.Member.IsKeptDown() && IsInCharge(topology, instance);
 
+    // In a quiet cluster, the pings of an intermediate primary begin when a probe shows a change.
     private bool IsInCharge(ClusterTopology topology, InstanceProbeState instance) =>
-        topology.ReplicasOf(instance.Key).Count > 0
+        (topology.ReplicasOf(instance.Key).Count > 0 && !quiet.IsQuiet)
         || topology.IsPrimary(instance.Key)
         || cluster.IsDemoted(instance.Member.Snapshot);
 

@@ -17,9 +17,8 @@ public sealed class SlotUpkeep(
     private Task _running = Task.CompletedTask;
 
     /// <summary>Starts a pass if one is due, without waiting for it.</summary>
-    public void Begin(CancellationToken cancellationToken)
+    public void Begin(ClusterTopology topology, CancellationToken cancellationToken)
     {
-        var topology = cluster.Topology;
         if (
             topology.Primary is not { IsLastCheckValid: true, IsDemoted: false } primary
             || engines.For(primary.Key).Slots is not { } slots

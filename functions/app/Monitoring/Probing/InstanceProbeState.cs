@@ -33,6 +33,9 @@ public sealed class InstanceProbeState(ClusterMember member, double share)
     /// <summary>When the next full probe is due.</summary>
     public DateTimeOffset NextProbe { get; private set; }
 
+    /// <summary>That probe was asked for, or is the first.</summary>
+    public bool IsWanted => NextProbe == DateTimeOffset.MinValue;
+
     /// <summary>Full probes that failed in a row.</summary>
     public int Failures { get; private set; }
 

@@ -24,6 +24,9 @@ public sealed class PingInterval(Ham4DbOptions options)
     /// <summary>What holds now.</summary>
     public TimeSpan Current => For(Configured, _clusters, Environment.ProcessorCount);
 
+    /// <summary>Whether this process has too many clusters to ping each primary four times a second.</summary>
+    public bool IsFleetLarge => _clusters * 4 > Environment.ProcessorCount * PerCoreAndSecond;
+
     /// <summary>Takes how many clusters of a shard this process watches.</summary>
     public void Count(Shard shard, int clusters)
     {

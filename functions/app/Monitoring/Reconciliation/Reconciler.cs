@@ -42,6 +42,9 @@ public sealed class Reconciler(
     private readonly RepairSchedule _schedule = new(time);
     private DateTimeOffset? _withdrawnFor;
 
+    /// <summary>Whether no repair is waiting for its time.</summary>
+    public bool IsIdle => _schedule.IsEmpty;
+
     /// <summary>Runs after each evaluation of the cluster.</summary>
     public async Task RunAsync(
         ClusterRecord record,

@@ -10,6 +10,8 @@ internal sealed class RepairSchedule(TimeProvider time)
 
     private Dictionary<(InstanceKey, DifferenceKind), (int Attempts, long Since)> _open = [];
 
+    public bool IsEmpty => _open.Count == 0;
+
     /// <summary>Starts the clock for new differences, and forgets those that are gone.</summary>
     /// <param name="differences">The present differences.</param>
     /// <param name="isRepairing">A repair hides its difference while it runs, even if it then fails and is undone.</param>
