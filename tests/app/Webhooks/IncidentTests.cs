@@ -157,6 +157,22 @@ public sealed class IncidentTests
         );
     }
 
+    [Theory]
+    [InlineData("another")]
+    [InlineData(null)]
+    public void An_attempt_that_lost_to_a_failover_is_not_listed_whatever_its_incident(string? incident)
+    {
+        var rival = Record("rival", 11, 12) with
+        {
+            IncidentId = incident,
+            Errors = [$"Nothing was changed{RecoveryRecord.Rival}c."],
+        };
+        var failover = Record("failover", 10, 15, Replica);
+
+        Assert.Equal([failover], RecoveryAttempts.DropSuperseded([failover, rival]));
+        Assert.Equal([rival], RecoveryAttempts.DropSuperseded([rival]));
+    }
+
     [Fact]
     public void A_repair_that_two_managers_complete_is_listed_once()
     {

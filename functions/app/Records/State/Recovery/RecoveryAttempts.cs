@@ -10,13 +10,22 @@ public static class RecoveryAttempts
     public static List<RecoveryRecord> DropSuperseded(IReadOnlyList<RecoveryRecord> recoveries)
     {
         var related = recoveries.ToLookup(recovery => (recovery.IncidentId, recovery.Failed));
-        return
-        [
-            .. recoveries.Where(attempt =>
-                attempt is not { IncidentId: not null, IsForced: false }
-                || !related[(attempt.IncidentId, attempt.Failed)].Any(other => Supersedes(other, attempt))
-            ),
-        ];
+        var succeeded = recoveries
+            .Where(recovery => recovery.Status == RecoveryStatus.Succeeded)
+            .ToLookup(recovery => (recovery.ClusterId, recovery.Failed));
+        return [.. recoveries.Where(attempt => !FindRelated(attempt).Any(other => Supersedes(other, attempt)))];
+
+        IEnumerable<RecoveryRecord> FindRelated(RecoveryRecord attempt)
+        {
+            var ofIncident = attempt is { IncidentId: not null, IsForced: false }
+                ? related[(attempt.IncidentId, attempt.Failed)]
+                : [];
+
+            // Managers without their store can give one failure different incidents, or none.
+            return IsFailure(attempt) && attempt.HasLostToRival()
+                ? ofIncident.Concat(succeeded[(attempt.ClusterId, attempt.Failed)])
+                : ofIncident;
+        }
     }
 
     private static bool Supersedes(RecoveryRecord other, RecoveryRecord attempt) =>
