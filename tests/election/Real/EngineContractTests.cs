@@ -344,6 +344,36 @@ public sealed class EngineContractTests
     }
 
     [Theory, Engines("PostgreSql")]
+    public async Task A_standby_of_a_primary_that_was_promoted_without_elections_follows_its_renewal(Engine engine)
+    {
+        await using var servers = await StartAsync(engine, count: 3);
+        var (former, primary, standby) = (
+            servers["db1"],
+            (PostgreSqlHost)servers["db2"],
+            (PostgreSqlHost)servers["db3"]
+        );
+        await servers.OpenAsync(term: 1, former, primary, standby);
+        var id = await former.InsertAsync();
+        await UntilAsync(async () => (await primary.ReadIdsAsync()).Contains(id));
+        await standby.Adapter.SealAsync();
+        await former.Adapter.SealAsync();
+        await primary.Adapter.SealAsync();
+
+        // The marker of term 1 still names the earlier timeline, so everything after the promotion is unmarked.
+        await primary.Node.ExecuteAsync("SELECT pg_promote(); SET synchronous_commit = local; CHECKPOINT", Token);
+        await standby.Adapter.FollowAsync(servers.Record(term: 1, primary), ReplicaRoute.Direct);
+        var end = await primary.Node.QueryAsync<string>("SELECT pg_current_wal_flush_lsn()::text", Token);
+        await UntilAsync(() => standby.Node.QueryAsync<bool>($"SELECT pg_last_wal_replay_lsn() >= '{end}'", Token));
+        await standby.Adapter.SealAsync();
+        var renewal = servers.Record(term: 3, primary) with { History = [Position.EndOf(1)] };
+        await primary.Adapter.LeadAsync(renewal);
+        await standby.Adapter.LookAsync(Enrolled(acted: 1));
+
+        Assert.True((await standby.Adapter.AskSourceAsync(renewal))!.CanBeFollowed);
+        Assert.False((await standby.Adapter.AskSourceAsync(renewal with { Base = new(1, 0) }))!.CanBeFollowed);
+    }
+
+    [Theory, Engines("PostgreSql")]
     public async Task A_primary_that_is_started_without_its_service_commits_nothing(Engine engine)
     {
         await using var servers = await StartAsync(engine, count: 2);
