@@ -44,6 +44,7 @@ internal sealed class ResumePlanner(
     SetupAgents agents,
     AgentPauses pauses,
     EngineRegistry engines,
+    FleetStore store,
     Ham4DbOptions options
 )
 {
@@ -104,8 +105,28 @@ internal sealed class ResumePlanner(
             await CompareAsync(plan, topology, cancellationToken);
         }
 
+        if (staying.Count > 1)
+        {
+            await CheckSwitchesAsync(plan, cancellationToken);
+        }
+
         AddSteps(plan, cluster);
         return plan;
+    }
+
+    // Only the reconciler lets commits wait for the new copies, and these switches stop it.
+    private async Task CheckSwitchesAsync(ResumePlan plan, CancellationToken cancellationToken)
+    {
+        const string Refusal = "The cluster cannot become protected while automatic recoveries are disabled.";
+        if ((await store.GlobalSwitch.GetAsync(cancellationToken)).AreRecoveriesDisabled)
+        {
+            plan.Setup.Refusals.Add($"{Refusal} Run 'ham4db recoveries enable' first.");
+        }
+
+        if ((await store.States.GetAsync(plan.ClusterId, cancellationToken)).AreRecoveriesDisabled)
+        {
+            plan.Setup.Refusals.Add($"{Refusal} Run 'ham4db recoveries enable --cluster {plan.Setup.Name}' first.");
+        }
     }
 
     private static ResumePlan Begin(
