@@ -111,7 +111,7 @@ internal sealed partial class CountedTables : IAsyncDisposable
         {
             return;
         }
-        if (line.Contains("successfully started", StringComparison.Ordinal))
+        if (line.Contains("successfully listens", StringComparison.Ordinal))
         {
             _started.TrySetResult();
         }
