@@ -72,11 +72,7 @@ public sealed partial class PostgreSqlMember
     // WAL is therefore trusted only if it came from this term's primary.
     private static bool CanFollow(State own, TermRecord record, string sourceTimelines) =>
         sourceTimelines.StartsWith(own.Timelines.ToString(), StringComparison.Ordinal)
-        && (!own.HasUnmarkedWal || WasLedByPrimaryOf(record, own.Acted));
-
-    // A renewal keeps the primary of the term before it. After a promotion without elections, that term has no marker.
-    private static bool WasLedByPrimaryOf(TermRecord record, long term) =>
-        term == record.Term || (record.IsRenewal() && record.History is [.., var last] && last.Term == term);
+        && (!own.HasUnmarkedWal || own.Acted == record.Term);
 
     private Link TermLink(TermRecord record) =>
         new(record.Rules.Find(record.Primary)!.Address(), LinkName(record, options.Name));

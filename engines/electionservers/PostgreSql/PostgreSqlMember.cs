@@ -89,6 +89,11 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
     /// <summary>Gives the running process its present role through the files that end with it.</summary>
     public async Task EnrollAsync(VoterState state)
     {
+        if (state.RecordOf(state.Acted)?.IsFirst() == true)
+        {
+            _notes.NoteFirstTerm(state.Acted, Timelines.Read(dataFolder).Newest);
+        }
+
         if (host.ProcessId is null)
         {
             return;
@@ -212,7 +217,13 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
         var row = await _session.QueryRowAsync(ReadState);
         var timelines = Timelines.Read(dataFolder);
         var marker = row.Number("marker");
-        var marked = marker & uint.MaxValue ?? timelines.Newest;
+        var term = marker >> 32 ?? 0;
+
+        // A first term writes no marker, and the last one knows nothing of promotions without elections.
+        var marked =
+            _notes.FindFirstTimeline(term) is { } first && timelines.Contains(first)
+                ? first
+                : marker & uint.MaxValue ?? timelines.Newest;
         return new(
             IsStandby: row.IsOn("is_standby"),
             Leads: row.Number("leads"),
@@ -221,7 +232,7 @@ public sealed partial class PostgreSqlMember(MemberOptions options, string folde
             IsIdle: row.IsOn("is_idle"),
             Received: row.Number("received"),
             Applied: row.Number("applied") ?? 0,
-            Term: marker >> 32 ?? 0,
+            term,
             MarkedEnd: timelines.EndOf(marked) is { } end && Timelines.HasWalAfter(dataFolder, marked) ? end : null,
             timelines
         )

@@ -28,6 +28,8 @@ public sealed class StartNotes(string folder, string dataFolder, StandbySignal? 
 
     private string Forked => Path.Combine(folder, "forked");
 
+    private string FirstTerm => Path.Combine(folder, "first-term");
+
     internal bool IsResuming => File.Exists(Resuming);
 
     internal bool IsForked => File.Exists(Forked);
@@ -63,6 +65,16 @@ public sealed class StartNotes(string folder, string dataFolder, StandbySignal? 
     {
         File.Delete(Leading);
         File.Delete(Resuming);
+    }
+
+    internal void NoteFirstTerm(long term, long timeline) =>
+        DurableFile.Write(FirstTerm, Encoding.ASCII.GetBytes($"{term} {timeline}"));
+
+    /// <summary>The timeline on which elections began; null unless they began in this term.</summary>
+    internal long? FindFirstTimeline(long term)
+    {
+        var note = File.Exists(FirstTerm) ? File.ReadAllText(FirstTerm).Split(' ').Select(long.Parse).ToList() : null;
+        return note is [var first, var timeline] && first == term ? timeline : null;
     }
 
     internal void NoteFork()

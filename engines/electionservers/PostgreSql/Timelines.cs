@@ -40,6 +40,9 @@ internal sealed record Timelines(long Newest, IReadOnlyList<WalPlace> Ends)
                 && own > timeline
             );
 
+    /// <summary>Whether a timeline is the newest or one of its ancestors.</summary>
+    public bool Contains(long timeline) => timeline == Newest || EndOf(timeline) is not null;
+
     /// <summary>Where a timeline ends; null for the newest, and for one that is no ancestor.</summary>
     public long? EndOf(long timeline) =>
         Ends.Where(end => end.Timeline == timeline).Select(end => (long?)end.Lsn).FirstOrDefault();

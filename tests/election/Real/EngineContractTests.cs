@@ -344,7 +344,7 @@ public sealed class EngineContractTests
     }
 
     [Theory, Engines("PostgreSql")]
-    public async Task A_standby_of_a_primary_that_was_promoted_without_elections_follows_its_renewal(Engine engine)
+    public async Task A_first_term_includes_the_wal_of_a_promotion_without_elections(Engine engine)
     {
         await using var servers = await StartAsync(engine, count: 3);
         var (former, primary, standby) = (
@@ -359,18 +359,27 @@ public sealed class EngineContractTests
         await former.Adapter.SealAsync();
         await primary.Adapter.SealAsync();
 
-        // The marker of term 1 still names the earlier timeline, so everything after the promotion is unmarked.
+        // The marker of term 1 still names the earlier timeline.
         await primary.Node.ExecuteAsync("SELECT pg_promote(); SET synchronous_commit = local; CHECKPOINT", Token);
         await standby.Adapter.FollowAsync(servers.Record(term: 1, primary), ReplicaRoute.Direct);
         var end = await primary.Node.QueryAsync<string>("SELECT pg_current_wal_flush_lsn()::text", Token);
         await UntilAsync(() => standby.Node.QueryAsync<bool>($"SELECT pg_last_wal_replay_lsn() >= '{end}'", Token));
+        var first = servers.Record(term: 1, primary) with { Charter = new(2, Guid.NewGuid()) };
+        await standby.Adapter.EnrollAsync(Enrolled(acted: 1) with { Records = [first] });
         await standby.Adapter.SealAsync();
+
+        var log = await LogOfAsync(standby);
+        var flushed = await standby.Node.QueryAsync<decimal>("SELECT pg_last_wal_replay_lsn() - '0/0'", Token);
+        Assert.Equal(new(1, (long)flushed), log);
+
         var renewal = servers.Record(term: 3, primary) with { History = [Position.EndOf(1)] };
         await primary.Adapter.LeadAsync(renewal);
-        await standby.Adapter.LookAsync(Enrolled(acted: 1));
-
         Assert.True((await standby.Adapter.AskSourceAsync(renewal))!.CanBeFollowed);
-        Assert.False((await standby.Adapter.AskSourceAsync(renewal with { Base = new(1, 0) }))!.CanBeFollowed);
+
+        // A promotion after the elections have begun still needs its marker.
+        await standby.Node.ExecuteAsync("SELECT pg_promote(); CHECKPOINT", Token);
+        await standby.CrashAndStartAsync();
+        Assert.Equal(log, await LogOfAsync(standby));
     }
 
     [Theory, Engines("PostgreSql")]
