@@ -60,7 +60,10 @@ internal sealed class Patroni(Lab lab, IReadOnlyList<string> servers)
         await UntilStreamingAsync();
     }
 
-    private Task UntilStreamingAsync() => lab.UntilAsync("db1", $"[ $({Control} list | grep -c streaming) = 2 ]");
+    public Task<string> FindPrimaryAsync() =>
+        lab.RunAsync("db1", $"{Control} list --format tsv | grep -w Leader | cut -f2");
+
+    public Task UntilStreamingAsync() => lab.UntilAsync("db1", $"[ $({Control} list | grep -c streaming) = 2 ]");
 
     private async Task RouteByChecksAsync()
     {

@@ -5,7 +5,12 @@ using Xunit.Runner.InProc.SystemConsole;
 return args switch
 {
     ["hosts", .. var rest] => await HostsBench.RunAsync(rest),
-    [PooledClient.Command, var engine, var port, var password] => await PooledClient.RunAsync(engine, port, password),
+    [PooledClient.Command, var engine, var port, var password, .. var addresses] => await PooledClient.RunAsync(
+        engine,
+        port,
+        password,
+        addresses
+    ),
     _ when args.Contains("--server") => await TestPlatformTestFramework.RunAsync(
         args,
         SelfRegisteredExtensions.AddSelfRegisteredExtensions

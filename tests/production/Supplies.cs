@@ -15,10 +15,11 @@ public sealed class Supplies : IAsyncLifetime
     /// <summary>The latest release.</summary>
     public const string LatestRelease = "13bd719f";
 
+    /// <summary>The Debian packages of Patroni and its store.</summary>
+    public const string Patroni = "patroni etcd-server python3-etcd";
+
     private const string Applications =
         "python3-django python3-mysqldb python3-psycopg mediawiki php-cli php-mysql php-pgsql";
-
-    private const string Patroni = "patroni etcd-server python3-etcd";
 
     private readonly TemporaryFolder _work = new();
 

@@ -5,14 +5,13 @@ using Ham4Db.Bench;
 namespace Ham4Db.Production.Tests;
 
 /// <summary><c>./bench.sh hosts</c>: what a client of the virtual IP sees in the recommended layout, and what protection costs.</summary>
-internal sealed partial class HostsBench(Trio trio, int rounds)
+internal sealed partial class HostsBench(Trio trio, int rounds, Figures figures)
 {
     private const int LoadSeconds = 5;
+    private const string Programs = "postgresql pgbouncer sysbench";
 
-    // Like a cluster in service, it has managers that have long been connected to everything.
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(8);
-
-    private readonly Dictionary<string, List<double>> _figures = [];
+    /// <summary>Like a cluster in service, it has managers that have long been connected to everything.</summary>
+    public static TimeSpan Settling { get; } = TimeSpan.FromSeconds(8);
 
     private Lab Lab => trio.Lab;
 
@@ -31,16 +30,27 @@ internal sealed partial class HostsBench(Trio trio, int rounds)
         var router = BenchArguments.Find(args, "--via") ?? "haproxy";
         var rounds = int.Parse(BenchArguments.Find(args, "--rounds") ?? "3", CultureInfo.InvariantCulture);
         var events = (BenchArguments.Find(args, "--events") ?? "switchover,crash,host,address,cost").Split(',');
-        await using var supplies = new Supplies { Programs = "postgresql pgbouncer sysbench" };
+        var hasRivals = args.Contains("--rivals");
+        await using var supplies = new Supplies
+        {
+            Programs = hasRivals ? $"{Programs} {RivalsBench.Programs}" : Programs,
+        };
         await supplies.InitializeAsync();
+        await (hasRivals && engines.Contains("mariadb") ? supplies.AddOrchestratorAsync() : Task.CompletedTask);
         var lost = 0;
         foreach (var engine in engines)
         {
             await using var trio = await Trio.SetUpAsync(supplies, engine, router);
-            var bench = new HostsBench(trio, rounds);
+            var figures = new Figures();
+            var bench = new HostsBench(trio, rounds, figures);
             lost += await bench.MeasureOutagesAsync(events.Except(["cost"]));
             await (events.Contains("cost") ? bench.MeasureCostAsync() : Task.CompletedTask);
-            bench.Print($"{engine} through {router}");
+            figures.Print($"{engine} through {router}");
+        }
+
+        foreach (var engine in hasRivals ? engines : [])
+        {
+            await new RivalsBench(supplies, rounds).RunAsync(engine);
         }
 
         return lost == 0 ? 0 : 1;
@@ -49,8 +59,8 @@ internal sealed partial class HostsBench(Trio trio, int rounds)
     /// <returns>The number of lost rows.</returns>
     private async Task<int> MeasureOutagesAsync(IEnumerable<string> events)
     {
-        using var client = new PooledClient(trio);
-        await client.StartAsync();
+        using var client = new PooledClient(Lab);
+        await client.StartAsync(Shop);
         foreach (var name in events.SelectMany(name => Enumerable.Repeat(name, rounds)))
         {
             await Shop.UntilWholeAsync();
@@ -60,14 +70,14 @@ internal sealed partial class HostsBench(Trio trio, int rounds)
             var began = PooledClient.Now;
             await StrikeAsync(name, victim);
             await client.UntilWritingAsync();
-            Add($"{name}, s without writes", client.GapSince(began).TotalSeconds);
+            figures.Add($"{name}, s without writes", client.GapSince(began).TotalSeconds);
             await (name is "host" or "address" ? Lab.ControlAsync("on", victim) : Task.CompletedTask);
             await Shop.UntilWholeAsync();
             await trio.AcknowledgeAsync();
         }
 
-        var lost = await client.CountLostAsync();
-        Add("lost rows", lost);
+        var lost = await client.CountLostAsync(await Shop.FindPrimaryAsync());
+        figures.Add("lost rows", lost);
         return lost;
     }
 
@@ -127,25 +137,9 @@ internal sealed partial class HostsBench(Trio trio, int rounds)
                 );
                 var rate = double.Parse(Rate.Match(output).Groups["rate"].Value, CultureInfo.InvariantCulture);
                 var name = $"{(waits ? "protected" : "asynchronous")}, {clients} clients";
-                Add($"{name}, commits a second", rate);
-                Add($"{name}, ms for each", clients * 1000 / rate);
+                figures.Add($"{name}, commits a second", rate);
+                figures.Add($"{name}, ms for each", clients * 1000 / rate);
             }
-        }
-    }
-
-    private void Add(string name, double figure)
-    {
-        _figures[name] = [.. _figures.GetValueOrDefault(name, []), figure];
-        Console.Error.WriteLine($"{name}: {figure:F2}, load {File.ReadAllText("/proc/loadavg").Split(' ')[0]}");
-    }
-
-    private void Print(string title)
-    {
-        Console.WriteLine($"{title}: median (range)");
-        foreach (var (name, figures) in _figures)
-        {
-            var all = Statistics.Of(figures);
-            Console.WriteLine($"  {name}: {all.Median:F2} ({all.Min:F2} to {all.Max:F2})");
         }
     }
 }

@@ -7,10 +7,10 @@ using Npgsql;
 namespace Ham4Db.Production.Tests;
 
 /// <summary>
-/// An application that keeps its connection to the virtual IP, and commits every 10 ms. It has TCP keepalive, as the
-/// manual asks, and no timeout that a failover would reach. It is a process of its own, on the hosts' network.
+/// An application that keeps its connection, and commits every 10 ms. It has TCP keepalive, as the manual asks, and no
+/// timeout that a failover would reach. It is a process of its own, on the hosts' network.
 /// </summary>
-internal sealed class PooledClient(Trio trio) : IDisposable
+internal sealed class PooledClient(Lab lab) : IDisposable
 {
     public const string Command = "client";
 
@@ -28,14 +28,14 @@ internal sealed class PooledClient(Trio trio) : IDisposable
     private string Log => Path.Combine(_work.Path, "log");
 
     /// <summary>The process: it prints each row's ID and the time of its acknowledgment, and each error.</summary>
-    public static async Task<int> RunAsync(string engine, string port, string password)
+    public static async Task<int> RunAsync(string engine, string port, string password, string[] addresses)
     {
         var id = 0L;
-        while (true)
+        for (var attempt = 0; ; attempt++)
         {
             try
             {
-                await using var connection = Connect(engine, port, password);
+                await using var connection = Connect(engine, addresses[attempt % addresses.Length], port, password);
                 await connection.OpenAsync();
                 while (true)
                 {
@@ -54,15 +54,19 @@ internal sealed class PooledClient(Trio trio) : IDisposable
         }
     }
 
-    public async Task StartAsync()
+    /// <summary>Starts it on the virtual IP.</summary>
+    public async Task StartAsync(Shop shop) =>
+        await StartAsync(await shop.FindPrimaryAsync(), shop.RouterPort, shop.Password, [Manual.VirtualIp]);
+
+    /// <summary>Creates its table on the primary and starts it. After each error, it tries the next address.</summary>
+    public async Task StartAsync(string primary, int port, string password, IEnumerable<string> addresses)
     {
-        var (lab, shop) = (trio.Lab, trio.Shop);
         var grant = lab.IsPostgreSql ? "; GRANT ALL ON ledger TO shop" : "";
-        await lab.QueryAsync(await shop.FindPrimaryAsync(), $"CREATE TABLE ledger (id BIGINT PRIMARY KEY){grant}");
+        await lab.QueryAsync(primary, $"CREATE TABLE ledger (id BIGINT PRIMARY KEY){grant}");
         await File.WriteAllTextAsync(Log, "", TestContext.Current.CancellationToken);
         string[] program = ["dotnet", typeof(PooledClient).Assembly.Location, Command];
         _process = await CompanionProcess.StartAsync(
-            [.. lab.Command, "beside", .. program, lab.Engine, $"{shop.RouterPort}", shop.Password],
+            [.. lab.Command, "beside", .. program, lab.Engine, $"{port}", password, .. addresses],
             Log
         );
         await UntilWritingAsync();
@@ -94,10 +98,10 @@ internal sealed class PooledClient(Trio trio) : IDisposable
         [.. File.ReadLines(Log).Where(line => line.StartsWith(ErrorMark, StringComparison.Ordinal))];
 
     /// <summary>The number of acknowledged rows that the primary lacks.</summary>
-    public async Task<int> CountLostAsync()
+    public async Task<int> CountLostAsync(string primary)
     {
         var acknowledged = ReadCommits().ConvertAll(commit => commit.Id);
-        var rows = await trio.Lab.QueryAsync(await trio.Shop.FindPrimaryAsync(), "SELECT id FROM ledger");
+        var rows = await lab.QueryAsync(primary, "SELECT id FROM ledger");
         return acknowledged.Except(rows.Split('\n').Select(long.Parse)).Count();
     }
 
@@ -109,10 +113,9 @@ internal sealed class PooledClient(Trio trio) : IDisposable
         _work.Dispose();
     }
 
-    private static DbConnection Connect(string engine, string port, string password)
+    private static DbConnection Connect(string engine, string address, string port, string password)
     {
-        var common =
-            $"Host={Manual.VirtualIp};Port={port};Database=shop;Username=shop;Password={password};Pooling=false";
+        var common = $"Host={address};Port={port};Database=shop;Username=shop;Password={password};Pooling=false";
         return engine == "postgresql"
             ? new NpgsqlConnection(
                 $"{common};Command Timeout=0;GSS Encryption Mode=Disable;Tcp Keepalive=true;Tcp Keepalive Time={KeepaliveSeconds};Tcp Keepalive Interval=1"

@@ -121,8 +121,8 @@ public sealed class ThreeHostTests(Supplies supplies)
     {
         await using var trio = await Trio.SetUpAsync(supplies, "postgresql", "pgbouncer");
         var (lab, shop) = (trio.Lab, trio.Shop);
-        using var client = new PooledClient(trio);
-        await client.StartAsync();
+        using var client = new PooledClient(lab);
+        await client.StartAsync(shop);
         await shop.StartWritingAsync();
         Assert.Contains("already serves", await shop.RunAsync("db1", trio.RouterCommand), StringComparison.Ordinal);
 
@@ -154,7 +154,7 @@ public sealed class ThreeHostTests(Supplies supplies)
         var holder = await trio.FindHolderAsync();
         await shop.SurviveAsync("loss of the virtual IP's host", () => LoseAsync(trio, holder, "off", "on"));
         await client.UntilWritingAsync();
-        Assert.Equal(0, await client.CountLostAsync());
+        Assert.Equal(0, await client.CountLostAsync(await shop.FindPrimaryAsync()));
     }
 
     private static async Task LoseAsync(Trio trio, string host, string fault, string repair)
