@@ -21,6 +21,10 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(2);
 
+    // A login costs a server far more than a question, and that server may be in the middle of its promotion. A name or
+    // a proxy can come to mean another server, however, which only a new connection would reach.
+    private static readonly TimeSpan ConnectionLife = TimeSpan.FromSeconds(1);
+
     // Of several that take writes the first in the address is used, if it is no slower than this.
     private static readonly TimeSpan Precedence = TimeSpan.FromMilliseconds(200);
 
@@ -189,12 +193,10 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
             try
             {
                 server = new(host, dialect.Connect(way, host, SqlServer.MostConnections), time);
-                var objection = await ObjectionAsync(server, way, isFirst);
-                if (objection is null)
+                if (await AcceptsSoonAsync(server, way, isFirst, ct))
                 {
                     return server;
                 }
-                refusals[host] = new(objection, null);
             }
             catch (Exception e)
             {
@@ -221,6 +223,24 @@ internal sealed class SqlServers(SqlDialect dialect, StoreAddress address, TimeP
                 await Task.Delay(Pause, time, ct);
             }
         }
+    }
+
+    /// <summary>Asks a server whether it takes writes, and repeats that on the same connection for a while.</summary>
+    private async Task<bool> AcceptsSoonAsync(SqlServer server, StoreAddress way, bool isFirst, CancellationToken ct)
+    {
+        var began = time.GetTimestamp();
+        while (await ObjectionAsync(server, way, isFirst) is { } objection)
+        {
+            refusals[server.Host] = new(objection, null);
+            if (isFirst || ct.IsCancellationRequested || time.GetElapsedTime(began) >= ConnectionLife)
+            {
+                return false;
+            }
+
+            await Task.Delay(Pause, time, CancellationToken.None);
+        }
+
+        return true;
     }
 
     private async Task<string?> ObjectionAsync(SqlServer server, StoreAddress way, bool isFirst)

@@ -109,6 +109,25 @@ public sealed class FailoverTests
     }
 
     [Theory]
+    [InlineData("mariadb")]
+    [InlineData("postgresql")]
+    public async Task A_replica_gets_one_login_a_second_while_its_promotion_is_awaited(string engine)
+    {
+        await using var pair = await StartAsync(engine);
+        await using var store = new SqlTableStore(StoreAddress.Parse(pair.Address));
+        await WriteAsync(store, "before");
+        await pair.CatchUpAsync();
+        var watch = Stopwatch.StartNew();
+        var before = await pair.CountLoginsAsync();
+
+        pair.Kill();
+        await Assert.ThrowsAsync<StoreUnavailableException>(() => store.GetAsync(Table, "p", "before", Ct));
+
+        // The test's own logins count too, and PostgreSQL reports the store's first one late.
+        Assert.InRange(await pair.CountLoginsAsync() - before, 1, watch.Elapsed.TotalSeconds + 5);
+    }
+
+    [Theory]
     [MemberData(nameof(Engines))]
     public async Task Unlogged_writes_are_read_by_all_and_reach_no_replica(string engine)
     {

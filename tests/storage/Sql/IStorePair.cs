@@ -12,6 +12,9 @@ public interface IStorePair : IAsyncDisposable
     /// <summary>Waits until the second has everything that the first has logged.</summary>
     Task CatchUpAsync();
 
+    /// <summary>How many connections the second has accepted since its start.</summary>
+    Task<long> CountLoginsAsync();
+
     void Kill();
 
     void Hang();

@@ -33,6 +33,9 @@ internal sealed class MySqlPair(Topology topology) : IStorePair
         Assert.Equal(0, await topology.Servers[1].QueryAsync<int>($"SELECT {wait}('{logged}', 20)"));
     }
 
+    // The question has a connection of its own, and the server numbers its connections.
+    public Task<long> CountLoginsAsync() => topology.Servers[1].QueryAsync<long>("SELECT CONNECTION_ID()");
+
     public void Kill() => topology.Primary.Kill();
 
     public void Hang() => topology.Primary.Hang();

@@ -23,6 +23,14 @@ internal sealed class PostgreSqlPair(PostgreSqlTopology topology) : IStorePair
     // The standby is synchronous, and its promotion replays what it has.
     public Task CatchUpAsync() => Task.CompletedTask;
 
+    public Task<long> CountLoginsAsync() =>
+        topology
+            .Nodes[1]
+            .QueryAsync<long>(
+                "SELECT sum(sessions)::bigint FROM pg_stat_database",
+                TestContext.Current.CancellationToken
+            );
+
     public void Kill() => topology.Primary.Kill();
 
     public void KillStandby() => topology.Nodes[1].Kill();
