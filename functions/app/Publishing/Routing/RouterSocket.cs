@@ -2,8 +2,6 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Publishing;
@@ -45,7 +43,7 @@ internal static class RouterSocket
             }
 
             var secure = new SslStream(stream);
-            await SecureAsync(secure, TlsOptions(admin, address.Host), cancellationToken);
+            await SecureAsync(secure, RouterTls.OptionsFor(admin, address.Host), cancellationToken);
             return secure;
         }
         catch
@@ -87,28 +85,5 @@ internal static class RouterSocket
                 exception
             );
         }
-    }
-
-    private static SslClientAuthenticationOptions TlsOptions(RouterAdmin admin, string host)
-    {
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
-        policy.CustomTrustStore.ImportFromPemFile(admin.CAFile);
-        return new SslClientAuthenticationOptions
-        {
-            TargetHost = host,
-            CertificateChainPolicy = policy,
-            RemoteCertificateValidationCallback =
-                admin.Fingerprint.Length == 0
-                    ? null
-                    : (_, certificate, _, _) =>
-                        certificate?.GetCertHashString(HashAlgorithmName.SHA256) == admin.Fingerprint,
-            ClientCertificates =
-                admin.CertFile.Length == 0 ? null : [X509Certificate2.CreateFromPemFile(admin.CertFile)],
-        };
     }
 }
