@@ -30,7 +30,9 @@ internal sealed partial record Link(string Address, string Name, bool IsStopped 
         return new(address, settings["application_name"].LastOrDefault(""), isStopped);
     }
 
-    public string ToConnInfo(MemberOptions options)
+    /// <param name="options">The account, and the operator's own settings of the link.</param>
+    /// <param name="senderOptions">Options for the source's WAL sender, unless the operator has chosen some.</param>
+    public string ToConnInfo(MemberOptions options, string? senderOptions = null)
     {
         Dictionary<string, string> settings = new(options.LinkOptions)
         {
@@ -40,6 +42,11 @@ internal sealed partial record Link(string Address, string Name, bool IsStopped 
             ["connect_timeout"] = "2",
             ["user"] = options.ReplicationUser,
         };
+        if (senderOptions is not null)
+        {
+            settings.TryAdd("options", senderOptions);
+        }
+
         if (!settings.ContainsKey("passfile"))
         {
             settings["password"] = options.ReplicationPassword;

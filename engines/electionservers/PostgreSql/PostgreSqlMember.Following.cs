@@ -11,6 +11,10 @@ public sealed partial class PostgreSqlMember
     // No term's commits wait for this name.
     private const string CascadeName = "ham4db_cascade";
 
+    // The link of a host that has lost its power holds its slot until this timeout, which is 60 s by default. A pause
+    // that the managers tolerate must not reach it.
+    private const string SenderOptions = "-c wal_sender_timeout=20s";
+
     private volatile TaskCompletionSource<SourceLook?>? _interruption;
 
     /// <summary>Does nothing, because any standby may stream from another.</summary>
@@ -33,7 +37,7 @@ public sealed partial class PostgreSqlMember
         await ConfigureAsync(
             new()
             {
-                ["primary_conninfo"] = link.ToConnInfo(options),
+                ["primary_conninfo"] = link.ToConnInfo(options, SenderOptions),
                 ["primary_slot_name"] = hasSlot ? options.Slot : "",
             }
         );

@@ -383,6 +383,29 @@ public sealed class EngineContractTests
     }
 
     [Theory, Engines("PostgreSql")]
+    public async Task A_primary_ends_the_link_of_a_silent_standby_before_its_own_timeout(Engine engine)
+    {
+        await using var servers = await StartAsync(engine, count: 2);
+        var (primary, standby) = ((PostgreSqlHost)servers["db1"], (PostgreSqlHost)servers["db2"]);
+        await primary.Node.ExecuteAsync("ALTER SYSTEM SET wal_sender_timeout = '1h'", Token);
+        await servers.OpenAsync(term: 1, primary, standby);
+
+        standby.Node.Hang();
+        try
+        {
+            await UntilAsync(() =>
+                primary.Node.QueryAsync<bool>("SELECT count(*) = 0 FROM pg_stat_replication", Token)
+            );
+        }
+        finally
+        {
+            standby.Node.Resume();
+        }
+
+        Assert.True(await primary.TryInsertAsync());
+    }
+
+    [Theory, Engines("PostgreSql")]
     public async Task A_primary_that_is_started_without_its_service_commits_nothing(Engine engine)
     {
         await using var servers = await StartAsync(engine, count: 2);
