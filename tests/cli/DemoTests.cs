@@ -97,7 +97,7 @@ public sealed class DemoTests
             .Single(line => line.StartsWith("Serving on ", StringComparison.Ordinal))
             .Split(' ')[2];
 
-        var topology = await CliRun.AskAsync(new Uri(api), "topology");
+        var topology = await CliRun.AskAsync(new Uri(api), "topology", "shop");
         Assert.Equal(
             (ExitCodes.Ok, Servers + 1),
             (topology.ExitCode, topology.Output.TrimEnd('\n').Split('\n').Length)

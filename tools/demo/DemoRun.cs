@@ -38,6 +38,9 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
             OldPrimary = DemoFleet.Name(cluster.Primary),
         };
 
+    // The README's commands name the cluster shop.
+    private string Alias => fleet.Clusters[0] == cluster ? "shop" : $"shop-{cluster.EngineName.ToLowerInvariant()}";
+
     /// <summary>Runs it to its end.</summary>
     /// <exception cref="DemoFailedException">Something did not happen, or something that must not.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -170,7 +173,17 @@ internal sealed class DemoRun(DemoOptions options, DemoFleet fleet, DemoCluster 
         );
         _watch.Cluster = detail.Cluster.ClusterId;
         Report = Report with { ClusterId = detail.Cluster.ClusterId };
-        TopologyView.Show(screen, detail);
+        await fleet.Api.ChangeAsync(
+            $"{ApiClient.Path("set-cluster-alias", _watch.Cluster)}?alias={Alias}",
+            cancellationToken
+        );
+        var named = await _watch.UntilAsync(
+            $"the cluster is named {Alias}",
+            DiscoveryLimit,
+            seen => seen.Cluster.Alias == Alias,
+            cancellationToken
+        );
+        TopologyView.Show(screen, named);
     }
 
     private bool IsComplete(ClusterDetailModel detail) =>

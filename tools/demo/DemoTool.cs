@@ -112,7 +112,9 @@ internal sealed class DemoTool : IDemoTool
     {
         var api = fleet.Address.ToString().TrimEnd('/');
         var prefix = api == ClientCommand.DefaultApi ? "" : $"HAM4DB_API={api} ";
-        screen.Line(SafeText.Markup($"Serving on {api} until Ctrl-C. In another terminal: {prefix}./ham4db topology"));
+        screen.Line(
+            SafeText.Markup($"Serving on {api} until Ctrl-C. In another terminal: {prefix}./ham4db topology shop")
+        );
         try
         {
             await fleet.WaitAsync(cancellationToken);
