@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
-using System.CommandLine.Parsing;
 using Ham4Db.Cli.Commands;
 using Ham4Db.Cli.Commands.Setup;
+using Ham4Db.Cli.Help;
 using Ham4Db.Cli.OldNames;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Cli.Snapshots;
@@ -48,7 +48,13 @@ internal static class CommandLine
             {
                 await environment.Error.WriteLineAsync(error.Message, CancellationToken.None);
             }
-            var path = CommandPath(parsed.CommandResult);
+
+            if (Suggestions.For(parsed) is { } suggestion)
+            {
+                await environment.Error.WriteLineAsync(suggestion, CancellationToken.None);
+            }
+
+            var path = $"ham4db {CommandHelp.PathOf(parsed.CommandResult.Command)}".TrimEnd();
             await environment.Error.WriteLineAsync($"Run '{path} --help' for usage.", CancellationToken.None);
             return ExitCodes.Usage;
         }
@@ -188,18 +194,8 @@ internal static class CommandLine
         root.Add(all);
         foreach (var help in root.Options.OfType<HelpOption>())
         {
-            help.Action = new HelpWithExitCodes((HelpAction)help.Action!, all);
+            help.Action = new CommandHelp((HelpAction)help.Action!, all);
         }
         return root;
-    }
-
-    private static string CommandPath(CommandResult result)
-    {
-        var names = new List<string>();
-        for (SymbolResult? at = result; at is CommandResult command; at = at.Parent)
-        {
-            names.Add(command.Command is RootCommand ? "ham4db" : command.Command.Name);
-        }
-        return string.Join(' ', names.AsEnumerable().Reverse());
     }
 }

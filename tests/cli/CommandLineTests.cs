@@ -27,6 +27,9 @@ public sealed class CommandLineTests
     [InlineData("up --listen nowhere", "'nowhere' is not a valid listen address")]
     [InlineData("demo --engine oracle", "oracle")]
     [InlineData("demo --fault fire", "fire")]
+    [InlineData("swichover shop", "Did you mean 'switchover'?")]
+    [InlineData("site swich dr", "Did you mean 'switch'?")]
+    [InlineData("switchover shop --dryrun", "Did you mean '--dry-run'?")]
     public async Task A_command_line_that_makes_no_sense_is_explained_and_ends_with_2(string line, string words)
     {
         var run = await CliRun.OfAsync(line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
@@ -58,12 +61,28 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public async Task Help_lists_twenty_commands_and_points_to_the_rest()
+    public async Task Help_lists_the_commands_of_the_manuals_tasks_and_points_to_the_rest()
     {
         var help = (await CliRun.OfAsync(["--help"])).Output;
-        var lines = help.Split('\n').SkipWhile(line => line != "Inspect:").TakeWhile(line => line != "Options:");
+        var listed = help.Split('\n').Select(line => line.Trim().Split(' ')[0]).ToList();
+        string[] pages = ["README.md", "docs/getting-started.md", "docs/setup.md"];
+        var taught = pages
+            .SelectMany(page => File.ReadLines(Path.Combine(DocumentedCommandTests.Folder, page)))
+            .Select(line => line.Split([' ', '#'], StringSplitOptions.RemoveEmptyEntries))
+            .Select(words =>
+                words switch
+                {
+                    ["ham4db", var command, ..] => command,
+                    [_, "ham4db", var command, ..] => command,
+                    _ => null,
+                }
+            )
+            .OfType<string>()
+            .ToList();
 
-        Assert.Equal(20, lines.Count(line => line.StartsWith(' ')));
+        Assert.Contains("drill", taught);
+        Assert.Empty(taught.Except(listed));
+        Assert.DoesNotContain("move-up", listed);
         Assert.Contains("--help --all", help, StringComparison.Ordinal);
     }
 
@@ -72,7 +91,10 @@ public sealed class CommandLineTests
     {
         var help = (await CliRun.OfAsync(["--help", "--all"])).Output;
         var groups = help[
-            help.IndexOf("Set up:", StringComparison.Ordinal)..help.IndexOf("\n\nOptions:", StringComparison.Ordinal)
+            help.IndexOf("Set up a cluster:", StringComparison.Ordinal)..help.IndexOf(
+                "\n\nOptions:",
+                StringComparison.Ordinal
+            )
         ]
             .Split("\n\n")
             .Select(group => group.Split('\n'))
@@ -96,7 +118,8 @@ public sealed class CommandLineTests
             root.Subcommands.Where(c => c.Hidden).Select(c => c.Name).Order(StringComparer.Ordinal)
         );
         Assert.Contains("move-up", groups["Move replicas:"]);
-        Assert.Contains("stop-replica", groups["One instance:"]);
+        Assert.Contains("stop-replica", groups["Change one instance:"]);
+        Assert.Contains("flush-binary-logs", groups["Only on MySQL and MariaDB:"]);
     }
 
     [Fact]

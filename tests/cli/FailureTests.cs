@@ -50,7 +50,7 @@ public sealed class FailureTests
         500,
         """{"Code":"ERROR","Message":"Unable to determine cluster name. clusterHint=shop","Details":null}""",
         ExitCodes.NotFound,
-        "Unable to determine cluster name. clusterHint=shop"
+        "No cluster is named 'shop'. 'ham4db clusters' lists them."
     )]
     [InlineData(
         500,

@@ -195,7 +195,7 @@ public sealed class RenderingTests
         var run = await CliRun.AskAsync(api.Address, "clusters");
 
         Assert.Matches(@"mysql-1 +shop +db1:3306 +3 +semi-synchronous +DeadPrimary\n", run.Output);
-        Assert.Matches(@"mysql-1 +shop +db1:3306 +3 +semi-synchronous +db2:3306 +ok\n", run.Output);
+        Assert.Matches(@"mysql-1 +shop +db1:3306 +3 +semi-synchronous +db2:3306 +healthy\n", run.Output);
         Assert.Matches(
             @"mysql-1 +shop +db1:3306 +3 +semi-synchronous +blocked: no-candidate, lag +at risk\n",
             run.Output

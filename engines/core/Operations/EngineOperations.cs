@@ -51,6 +51,9 @@ public static class EngineOperations
     /// <summary>Done to a whole instance by the agent beside it.</summary>
     static string[] ByAgent => ["start", "stop", "restart", "build", "switchover"];
 
+    /// <summary>Whether only MySQL and MariaDB have an operation.</summary>
+    public static bool NeedsMySql(string kind) => !Physical.Contains(kind) && !SelfFinding.Contains(kind);
+
     /// <summary>Why an operation cannot be asked of an instance's engine, as a sentence; null when it can.</summary>
     public static string? WhyNot(string kind, InstanceKey key) =>
         key.Engine == DatabaseEngine.MySql

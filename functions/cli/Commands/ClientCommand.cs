@@ -67,11 +67,16 @@ internal static class ClientCommand
                     environment
                 );
                 using var client = Connect(parsed.GetValue(api), credentials, environment);
-                await run(
-                    new CommandRun(parsed, environment, client, new Screen(environment), parsed.GetValue(json)),
-                    cancellationToken
-                );
-                return ExitCodes.Ok;
+                var one = new CommandRun(parsed, environment, client, new Screen(environment), parsed.GetValue(json));
+                try
+                {
+                    await run(one, cancellationToken);
+                    return ExitCodes.Ok;
+                }
+                catch (CliException exception) when (UnknownCluster.FindName(exception) is { } name)
+                {
+                    throw await UnknownCluster.ExplainAsync(one, name, cancellationToken);
+                }
             }
         );
     }

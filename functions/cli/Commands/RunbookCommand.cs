@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ham4Db.Cli.Help;
 using Ham4Db.Cli.Rendering;
 using Ham4Db.Core.Analysis;
 using Ham4Db.Functions.Events;
@@ -8,11 +9,14 @@ namespace Ham4Db.Cli.Commands;
 /// <summary><c>runbook</c>: what to do about a finding.</summary>
 internal static class RunbookCommand
 {
+    private static IEnumerable<string> Findings =>
+        Enum.GetValues<AnalysisCode>().SelectMany(code => (string[])[$"{code}", FailureAnalysis.LegacyName(code)]);
+
     public static Command Create(CliEnvironment environment)
     {
         var finding = new Argument<string?>("finding")
         {
-            Description = "A finding, such as DeadMaster, or a section, such as start-here. Default: everything.",
+            Description = "A finding, such as DeadPrimary, or a section, such as start-here. Default: everything.",
             Arity = ArgumentArity.ZeroOrOne,
             HelpName = "finding",
         };
@@ -25,7 +29,7 @@ internal static class RunbookCommand
                     ? Runbook.Section(name)
                         ?? throw new CliException(
                             ExitCodes.Usage,
-                            $"Unknown finding '{name}'. 'ham4db runbook' shows all."
+                            $"Unknown finding '{name}'. {Suggestions.For(name, Findings) ?? "'ham4db runbook' shows all."}"
                         )
                     : Runbook.Read();
                 await environment.Output.WriteLineAsync(PlainMarkdown.Render(text), CancellationToken.None);

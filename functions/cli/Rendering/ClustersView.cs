@@ -71,6 +71,6 @@ internal static class ClustersView
         {
             return $"[red]{SafeText.Markup(text)}[/]";
         }
-        return cluster.Health.State == HealthModel.Healthy ? "[green]ok[/]" : HealthView.Verdict(cluster.Health);
+        return HealthView.Verdict(cluster.Health);
     }
 }

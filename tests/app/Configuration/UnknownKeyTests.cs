@@ -1,3 +1,4 @@
+using Ham4Db.Core.Model;
 using Ham4Db.Functions.Configuration;
 
 namespace Ham4Db.Functions.Tests.Configuration;

@@ -1,7 +1,7 @@
-namespace Ham4Db.Functions.Configuration;
+namespace Ham4Db.Core.Model;
 
 /// <summary>Finds the name that somebody who mistyped probably meant.</summary>
-internal static class NearestName
+public static class NearestName
 {
     /// <summary>The nearest name; null when none is near. Of equally near ones the first in ordinal order.</summary>
     public static string? Find(string written, IEnumerable<string> names) =>
