@@ -15,7 +15,7 @@ public sealed class OperationTests
         var run = await CliRun.AskAsync(api.Address, "relocate-replicas", "db3", "--below", "db2", "--pattern", "db4");
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
-        Assert.Equal([Path], api.Asked);
+        Assert.Equal([Path], api.Commanded);
         Assert.Equal(
             """{"kind":"relocate-replicas","instance":"db3:3306","below":"db2:3306","pattern":"db4"}""",
             Assert.Single(api.Bodies)
@@ -46,7 +46,7 @@ public sealed class OperationTests
         var run = await CliRun.AskAsync(api.Address, "relocate-replicas", "db3", "--below", "db2");
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
-        Assert.Equal([Path, "/api/v2/operations/u1?wait=20"], api.Asked);
+        Assert.Equal([Path, "/api/v2/operations/u1?wait=20"], api.Commanded);
         Assert.Contains("succeeded", run.Output, StringComparison.Ordinal);
     }
 

@@ -158,7 +158,7 @@ public sealed class RequestTests
         var run = await CliRun.AskAsync(api.Address, [.. line.Split(' '), "--json"]);
 
         Assert.Equal((0, Answer + "\n", ""), (run.ExitCode, run.Output, run.Error));
-        Assert.Equal([path], api.Asked);
+        Assert.Equal([path], api.Commanded);
     }
 
     [Fact]

@@ -70,6 +70,10 @@ internal sealed record SnapshotModel
 {
     public string Flavor { get; init; } = "";
 
+    /// <summary>Its users know neither MySQL's port nor MySQL's terms.</summary>
+    [JsonIgnore]
+    public bool IsPostgreSqlFamily => Flavor is "postgreSql" or "openGauss";
+
     public string Version { get; init; } = "";
 
     public bool IsReadOnly { get; init; }

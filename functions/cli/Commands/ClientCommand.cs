@@ -67,7 +67,8 @@ internal static class ClientCommand
                     environment
                 );
                 using var client = Connect(parsed.GetValue(api), credentials, environment);
-                var one = new CommandRun(parsed, environment, client, new Screen(environment), parsed.GetValue(json));
+                var complete = await OmittedPorts.AddAsync(parsed, client, cancellationToken);
+                var one = new CommandRun(complete, environment, client, new Screen(environment), parsed.GetValue(json));
                 try
                 {
                     await run(one, cancellationToken);

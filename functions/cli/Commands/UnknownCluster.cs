@@ -20,6 +20,12 @@ internal static class UnknownCluster
         CancellationToken cancellationToken
     )
     {
+        // An operation finds its cluster by the server's address.
+        if (name.Contains(':'))
+        {
+            return new(ExitCodes.NotFound, $"No server is known at {name}. 'ham4db topology' lists them.");
+        }
+
         var clusters = await run.ReadOptionalAsync<ClusterModel>("clusters", cancellationToken);
         var names = clusters.Select(cluster => cluster.Alias).Where(alias => alias.Length > 0);
         var advice = Suggestions.For(name, names) ?? "'ham4db clusters' lists them.";

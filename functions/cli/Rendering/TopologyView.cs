@@ -161,7 +161,8 @@ internal static class TopologyView
 
         if (snapshot.SemiSync.SourceEnabled && instance.Role == "primary")
         {
-            yield return snapshot.SemiSync.SourceActive ? "semi-sync" : "[yellow]semi-sync inactive[/]";
+            var mode = snapshot.IsPostgreSqlFamily ? "synchronous" : "semi-sync";
+            yield return snapshot.SemiSync.SourceActive ? mode : $"[yellow]{mode} inactive[/]";
         }
         if (!instance.Freshness.IsLastCheckValid)
         {

@@ -27,6 +27,10 @@ public sealed class FakeApi : IAsyncDisposable
     /// <summary>Paths and queries, as they were sent.</summary>
     public ConcurrentQueue<string> Asked { get; } = [];
 
+    /// <summary>The same without the lookups of hosts that were given without a port.</summary>
+    public IEnumerable<string> Commanded =>
+        Asked.Where(path => path.Split('/') is not ["", "api", "v2", "instances", var host] || host.Contains('%'));
+
     /// <summary>What was posted.</summary>
     public ConcurrentQueue<string> Bodies { get; } = [];
 
