@@ -69,6 +69,7 @@ lay_out_ham4db() {
   put share/ham4db/ham4db.conf.json < <(sed '/Copy this file/d' ham4db.conf.sample.json)
   put share/ham4db/ham4db.env <packaging/ham4db/ham4db.env
   install -D -m 0644 -t "$usr/share/doc/ham4db" docs/*.md docs/grafana.json docs/alerts.yml SECURITY.md
+  install -D -m 0644 -t "$usr/share/doc/ham4db/contributing" docs/contributing/*.md
   sed -i 's|](\.\./SECURITY\.md|](SECURITY.md|g; s|](docs/|](|g' "$usr/share/doc/ham4db"/*.md
   ask completion bash | put share/bash-completion/completions/ham4db
   ask completion fish | put share/fish/vendor_completions.d/ham4db.fish

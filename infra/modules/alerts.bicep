@@ -1,4 +1,4 @@
-// What somebody has to be told at night. Every rule asks the metrics and spans that the app exports; docs/metrics.md describes them.
+// What somebody has to be told at night. Every rule asks the metrics and spans that the app exports; docs/monitoring.md describes them.
 
 param location string
 param tags object

@@ -11,7 +11,7 @@ namespace Ham4Db.Bench;
 /// </summary>
 internal static class CostBench
 {
-    /// <summary>The price that docs/cost.md names.</summary>
+    /// <summary>The price that docs/azure.md names.</summary>
     public const double DollarsPerTenThousand = 0.00036;
 
     private const int ClusterSize = 5;

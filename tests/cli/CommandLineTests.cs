@@ -65,7 +65,13 @@ public sealed class CommandLineTests
     {
         var help = (await CliRun.OfAsync(["--help"])).Output;
         var listed = help.Split('\n').Select(line => line.Trim().Split(' ')[0]).ToList();
-        string[] pages = ["README.md", "docs/getting-started.md", "docs/setup.md"];
+        string[] pages =
+        [
+            "README.md",
+            "docs/getting-started.md",
+            "docs/getting-started-postgresql.md",
+            "docs/setup.md",
+        ];
         var taught = pages
             .SelectMany(page => File.ReadLines(Path.Combine(DocumentedCommandTests.Folder, page)))
             .Select(line => line.Split([' ', '#'], StringSplitOptions.RemoveEmptyEntries))

@@ -12,7 +12,7 @@ public sealed partial class DocumentedCommandTests
     public static TheoryData<string> Pages { get; } =
     [
         .. Directory
-            .GetFiles(Path.Combine(Folder, "docs"), "*.md")
+            .GetFiles(Path.Combine(Folder, "docs"), "*.md", SearchOption.AllDirectories)
             .Concat(Directory.GetFiles(Folder, "*.md"))
             .Select(file => Path.GetRelativePath(Folder, file))
             .Order(StringComparer.Ordinal),

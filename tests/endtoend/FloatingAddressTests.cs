@@ -4,7 +4,7 @@ using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;
 
-/// <summary>Runs the files of docs/floating-ip.md with keepalived on three hosts.</summary>
+/// <summary>Runs the files of docs/routing.md with keepalived on three hosts.</summary>
 public sealed class FloatingAddressTests : IAsyncDisposable
 {
     private const string Floating = "192.0.2.100";
@@ -100,8 +100,9 @@ public sealed class FloatingAddressTests : IAsyncDisposable
     private async Task StartKeepalivedAsync(Fleet fleet, int host, string root)
     {
         var folder = Directory.CreateDirectory($"{_folder}/{host}").FullName;
-        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "floating-ip.md"), Cancelled);
-        var blocks = page.Replace("/run/", $"{folder}/", StringComparison.Ordinal)
+        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "routing.md"), Cancelled);
+        var blocks = page[page.IndexOf("## A floating IP address", StringComparison.Ordinal)..]
+            .Replace("/run/", $"{folder}/", StringComparison.Ordinal)
             .Replace("/etc/keepalived", folder, StringComparison.Ordinal)
             .Replace("192.0.2.11:3306", $"{fleet.Key(host)}", StringComparison.Ordinal)
             .Replace(

@@ -8,7 +8,7 @@ using Ham4Db.Topologies;
 
 namespace Ham4Db.EndToEnd.Tests;
 
-/// <summary>The promises of docs/safeguards.md, on three asynchronous MariaDB servers.</summary>
+/// <summary>The promises of docs/rules.md, on three asynchronous MariaDB servers.</summary>
 public sealed class GuaranteeTests
 {
     private static readonly TopologyOptions Servers = new() { Layout = TopologyLayout.ThreeNodes, SemiSync = false };

@@ -13,7 +13,7 @@ namespace Ham4Db.Infra.Tests;
 /// <summary>A rule that asks for what nobody tells would never fire.</summary>
 public sealed partial class AlertTests(Compiled compiled)
 {
-    private static readonly string Documented = Repository.Read("docs", "metrics.md");
+    private static readonly string Documented = Repository.Read("docs", "monitoring.md");
 
     [Fact]
     public async Task They_ask_for_metrics_that_the_app_has()

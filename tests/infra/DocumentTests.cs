@@ -5,13 +5,13 @@ namespace Ham4Db.Infra.Tests;
 /// <summary>Pages lead to what is there, and the two about deploying say what is there.</summary>
 public sealed partial class DocumentTests(Compiled compiled)
 {
-    public static TheoryData<string> Pages { get; } = ["azure.md", "packages.md"];
+    public static TheoryData<string> Pages { get; } = ["azure.md", "install.md"];
 
     public static TheoryData<string> AllPages { get; } =
     [
         .. Directory
             .GetFiles(Repository.Folder, "*.md")
-            .Concat(Directory.GetFiles(Repository.Path("docs"), "*.md"))
+            .Concat(Directory.GetFiles(Repository.Path("docs"), "*.md", SearchOption.AllDirectories))
             .Select(file => System.IO.Path.GetRelativePath(Repository.Folder, file))
             .Order(StringComparer.Ordinal),
     ];

@@ -1,5 +1,5 @@
 /*
- * The failover protocol: three servers, two managers and one store. See docs/model.md.
+ * The failover protocol: three servers, two managers and one store. See docs/contributing/model.md.
  *
  * Server 0 starts as the primary. Servers crash, managers crash or stall, one manager loses the store, requests arrive
  * late, and an operator interferes. The network is partitioned anew before every step of a manager, so the search

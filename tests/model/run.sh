@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the model of the failover protocol (docs/model.md). Needs spin and gcc.
+# Checks the model of the failover protocol (docs/contributing/model.md). Needs spin and gcc.
 #   run.sh                 runs every search in checks.txt; the last line is "N passed, N failed"
 #   run.sh NAME=VALUE ...  runs one search with these switches and prints the counterexample, if there is one
 set -uo pipefail

@@ -146,7 +146,7 @@ public sealed class MistakeTests(Supplies supplies)
         await shop.RunAsync("m1", "ham4db desired shop --acknowledgers 1");
     }
 
-    // These are the steps of docs/settings.md.
+    // These are the steps of docs/maintenance.md.
     private static async Task SynchronizeSlotsAsync(Lab lab, Shop shop)
     {
         const string Set = "ham4db set shop wal_level=logical hot_standby_feedback=on sync_replication_slots=on";

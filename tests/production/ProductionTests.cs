@@ -17,13 +17,14 @@ public sealed class ProductionTests(Supplies supplies)
         await FollowManualAndFailAsync(lab);
     }
 
-    [LongFact]
-    public async Task The_tutorial_gives_a_protected_cluster_and_keeps_its_rows()
+    [Theory, LongData("mariadb"), LongData("postgresql")]
+    public async Task The_tutorial_gives_a_protected_cluster_and_keeps_its_rows(string engine)
     {
-        await using var lab = new Lab(supplies, "mariadb");
+        await using var lab = new Lab(supplies, engine);
         using var shop = new Shop(lab);
         await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
-        var commands = Manual.CommandsOf("getting-started.md", "tutorial").ToList();
+        var page = lab.IsPostgreSql ? "getting-started-postgresql.md" : "getting-started.md";
+        var commands = Manual.CommandsOf(page, "tutorial").ToList();
         var setup = commands.TakeWhile(line => line.Host != "app").ToList();
         var last = "";
         foreach (var (host, command) in setup)
@@ -34,26 +35,6 @@ public sealed class ProductionTests(Supplies supplies)
         Assert.EndsWith("Protected.", last, StringComparison.Ordinal);
         await shop.StartWritingAsync();
         await FollowUnderWritesAsync(lab, shop, commands.Skip(setup.Count));
-        Assert.Equal("2", await lab.QueryAsync(await shop.FindPrimaryAsync(), "SELECT COUNT(*) FROM notes"));
-    }
-
-    [LongFact]
-    public async Task The_tutorial_works_on_PostgreSQL()
-    {
-        await using var lab = new Lab(supplies, "postgresql");
-        using var shop = new Shop(lab);
-        await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
-        foreach (
-            var (host, command) in Manual
-                .CommandsOf("getting-started.md", "tutorial")
-                .TakeWhile(line => line.Host != "app")
-        )
-        {
-            await shop.RunAsync(host, command);
-        }
-
-        await shop.StartWritingAsync();
-        await FollowUnderWritesAsync(lab, shop, Manual.CommandsOf("getting-started.md", "tutorial postgresql"));
         Assert.Equal("2", await lab.QueryAsync(await shop.FindPrimaryAsync(), "SELECT COUNT(*) FROM notes"));
     }
 

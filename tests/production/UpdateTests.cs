@@ -38,7 +38,7 @@ public sealed class UpdateTests(Supplies supplies)
         await OnServersAsync(lab, shop, WatchApt);
         await shop.SurviveAsync("update and reboot", () =>
             Task.WhenAll([
-                shop.FollowAsync("rolling-restart.md", ["patch"]),
+                shop.FollowAsync("maintenance.md", ["patch"]),
                 KillManagerAsync(lab),
                 .. shop.Servers.Select(server => lab.ControlAsync("again", server)),
             ])
@@ -54,7 +54,7 @@ public sealed class UpdateTests(Supplies supplies)
         await PrepareUpgradeAsync(lab, shop);
         await AssertVersionAsync(lab, shop, "version", "10.11.");
 
-        await shop.SurviveAsync("upgrade", () => shop.FollowAsync("major-upgrade.md", ["upgrade mariadb"]));
+        await shop.SurviveAsync("upgrade", () => shop.FollowAsync("maintenance.md", ["upgrade mariadb"]));
 
         await AssertVersionAsync(lab, shop, "version", "11.8.");
         await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
@@ -76,13 +76,13 @@ public sealed class UpdateTests(Supplies supplies)
 
         await shop.SurviveAsync("upgrade", async () =>
         {
-            await shop.FollowAsync("major-upgrade.md", ["upgrade postgresql"]);
+            await shop.FollowAsync("maintenance.md", ["upgrade postgresql"]);
             Assert.Contains(
                 "ham4db-agent refresh",
                 await lab.RefusedAsync("m1", "ham4db resume shop --from db1 --confirm"),
                 StringComparison.Ordinal
             );
-            await shop.FollowAsync("major-upgrade.md", ["upgraded postgresql"]);
+            await shop.FollowAsync("maintenance.md", ["upgraded postgresql"]);
         });
 
         await AssertVersionAsync(lab, shop, "server_version", "17.");

@@ -99,7 +99,7 @@ public sealed class MySqlAgent : IAsyncDisposable
         await _service;
     }
 
-    // These are the privileges that docs/rebuild.md lists.
+    // These are the privileges that docs/replicas.md lists.
     private static string PrivilegesOn(ServerFlavor flavor) =>
         flavor.IsMariaDb
             ? "RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR, REPLICA MONITOR, READ_ONLY ADMIN, REPLICATION SLAVE ADMIN, CONNECTION ADMIN"

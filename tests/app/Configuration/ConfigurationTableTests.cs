@@ -16,18 +16,18 @@ public sealed partial class ConfigurationTableTests
     private static readonly (string Heading, string[] Suffixes)[] Topics =
     [
         ("[Service](selfhosted.md)", ["", ".Managers"]),
-        ("[Failover and switchover](recovery.md)", [".Recovery"]),
-        ("[Discovery and probes](discovery.md)", [".Discovery"]),
+        ("[Failover and switchover](rules.md#how-recovery-works)", [".Recovery"]),
+        ("[Discovery and probes](rules.md#discovery-and-names)", [".Discovery"]),
         ("[MySQL and MariaDB](mysql.md)", [".Connections"]),
         ("[PostgreSQL](postgresql.md)", [".PostgreSql"]),
         ("[Agents](agent.md)", [".Agents"]),
         ("Lag, aliases and locations", [".Classification"]),
         ("[Routers](routing.md)", [".Routing"]),
         ("[Webhooks, alerts and key-value stores](integrations.md)", [".Alerts", ".Publishing"]),
-        ("[Hooks](hooks.md)", [".Hooks"]),
+        ("[Hooks](integrations.md#shell-hooks)", [".Hooks"]),
         ("[Authentication and HTTPS](access.md)", [".Access", ".Tls"]),
-        ("[Operations](instance-operations.md)", [".Operations", ".Upkeep"]),
-        ("[Pseudo-GTID](pseudo-gtid.md)", [".PseudoGtid"]),
+        ("[Operations](replicas.md#operations)", [".Operations", ".Upkeep"]),
+        ("[Pseudo-GTID](mysql.md#run-clusters-without-gtids)", [".PseudoGtid"]),
         ("The store, in orchestrator's format", [".Backend"]),
     ];
 

@@ -19,7 +19,7 @@ public sealed partial class DashboardTests
             .SelectMany(panel => panel.GetProperty("targets").EnumerateArray())
             .SelectMany(target => Metric().Matches(target.GetProperty("expr").GetString()!))
             .Select(match => Whole(match.Value));
-        var documented = Metric().Matches(Read("metrics.md")).Select(match => match.Value);
+        var documented = Metric().Matches(Read("monitoring.md")).Select(match => match.Value);
         Assert.Equal(documented.Distinct().Order(), shown.Distinct().Order());
     }
 

@@ -22,7 +22,7 @@ public sealed partial class DocumentedPathTests
             )
             .ToList();
         var pages = Directory
-            .GetFiles(Path.Combine(SourceFolder.Path, "docs"), "*.md")
+            .GetFiles(Path.Combine(SourceFolder.Path, "docs"), "*.md", SearchOption.AllDirectories)
             .Concat(Directory.GetFiles(SourceFolder.Path, "*.md"));
         var (named, wrong) = (0, new List<string>());
         foreach (var page in pages)

@@ -4,7 +4,7 @@ using Ham4Db.Functions.Tests.Configuration;
 
 namespace Ham4Db.Functions.Tests.Documents;
 
-/// <summary>The page's types are made from the service's description; docs/extending.md says how to regenerate them.</summary>
+/// <summary>The page's types are made from the service's description; docs/contributing/extending.md says how to regenerate them.</summary>
 public sealed class PageTypesTests
 {
     [Fact]

@@ -65,7 +65,7 @@ public sealed class AlertRuleTests
     [Fact]
     public void The_manual_lists_the_expressions_of_the_file()
     {
-        var manual = File.ReadAllText(Path.Combine(SourceFolder.Path, "docs", "metrics.md"))
+        var manual = File.ReadAllText(Path.Combine(SourceFolder.Path, "docs", "monitoring.md"))
             .Replace(@"\|", "|", StringComparison.Ordinal);
         var expressions = File.ReadLines(Path.Combine(SourceFolder.Path, "docs", "alerts.yml"))
             .Select(line => line.Trim())

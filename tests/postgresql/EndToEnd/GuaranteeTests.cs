@@ -6,7 +6,7 @@ using Ham4Db.Topologies.PostgreSql;
 
 namespace Ham4Db.Engines.PostgreSql.Tests.EndToEnd;
 
-/// <summary>The promises of docs/safeguards.md, on three PostgreSQL servers.</summary>
+/// <summary>The promises of docs/rules.md, on three PostgreSQL servers.</summary>
 public sealed class GuaranteeTests
 {
     private static readonly PostgreSqlTopologyOptions Servers = new() { Layout = TopologyLayout.ThreeNodes };

@@ -3,7 +3,7 @@ using Prometheus;
 
 namespace Ham4Db.Functions.Fleet;
 
-/// <summary>What this process counts of its own work since it started. The names are documented in docs/metrics.md and are kept.</summary>
+/// <summary>What this process counts of its own work since it started. The names are documented in docs/monitoring.md and are kept.</summary>
 /// <remarks>
 /// Both libraries that serve a Meter to Prometheus change the scrape. The adapter of prometheus-net 8.2 doubles the ham4db_
 /// prefix, exports counters as gauges, and keeps a forgotten cluster's series. OpenTelemetry's exporter (1.20, a beta) counts

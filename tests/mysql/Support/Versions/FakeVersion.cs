@@ -3,7 +3,7 @@ namespace Ham4Db.Engines.MySql.Tests.Support.Versions;
 /// <summary>What the manual of one version says: the statements that it takes, the variables that it has and the columns that it answers with.</summary>
 internal sealed record FakeVersion
 {
-    /// <summary>Name of the row, as in docs/support.md.</summary>
+    /// <summary>Name of the row, as in docs/install.md.</summary>
     public required string Name { get; init; }
 
     /// <summary>Version in the greeting and in <c>@@version</c>.</summary>
