@@ -180,6 +180,7 @@ export const useRecovery = (uid: string) =>
   useQuery({
     queryKey: ['recovery', uid],
     queryFn: ({ signal }) => get<T.RecoveryDetail>(paths.recovery(uid), signal),
+    enabled: uid !== '',
     refetchInterval: (q) => (q.state.data && q.state.data.recovery.endedAt === null ? 2_000 : false),
   });
 

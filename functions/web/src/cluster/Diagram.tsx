@@ -52,7 +52,8 @@ function Flow({ clusterId, members, tags, isCompact, chosen, selected, mayDrag, 
   const colors = useMemo(() => dataCenterColors(members.map((m) => m.snapshot.dataCenter)), [members]);
   const names = useMemo(() => shortNames(members.map((m) => m.key)), [members]);
   const actions = useMemo(() => ({ open: onOpen, toggle: onToggle, openGroup: (id: string) => setOpen((before) => new Set([...before, id])) }), [onOpen, onToggle]);
-  const shape = placed.map((p) => p.item.id).join();
+  // A server can move without changing the order, as a former primary does when it rejoins.
+  const shape = placed.map(({ item, x, y }) => `${item.id} ${x} ${y}`).join();
   const area = useViewportStore(({ width, height }) => `${width} ${height}`);
   // Whoever has zoomed or panned looks at something: the view is theirs until they ask for all again.
   const [isOwnView, setOwnView] = useState(false);

@@ -1,8 +1,9 @@
-import { keyText } from '../api/key';
+import { keyText, sameKey } from '../api/key';
 import { paths, query } from '../api/paths';
-import type { OperationRecord, RebuildRecord, RecoveryRecord, RollingRestartView } from '../api/types';
+import type { OperationRecord, RebuildRecord, RecoveryRecord, RollingRestartView, StepView } from '../api/types';
+import { known } from '../common/known';
 import type { I18n } from '../i18n/I18n';
-import { recoveryTitle } from '../recovery/summary';
+import { kindText, recoveryTitle, replacesPrimary } from '../recovery/summary';
 import type { SetupView } from '../setup/types';
 
 /** Something that Ham4Db is doing to a cluster now. */
@@ -10,6 +11,10 @@ export interface Running {
   kind: string;
   id: string;
   title: string;
+  /** The first line of the page's headline, if the title does not suit it. */
+  headline?: string;
+  /** Its second line, if this matters more than what a failover would do. */
+  progress?: string;
   /** The current step, and what it waits for. */
   lines: string[];
   /** From 0 to 100; null if unknown. */
@@ -18,9 +23,31 @@ export interface Running {
   href: string;
 }
 
-export function ofRecovery(recovery: RecoveryRecord, { t, clock }: I18n): Running {
+export function ofRecovery(recovery: RecoveryRecord, steps: StepView[], isElection: boolean, i18n: I18n): Running {
+  const { t, clock } = i18n;
+  const headline = t('running.recovery', { kind: kindText(recovery, t), instance: keyText(recovery.failed) });
+  const progress = [candidateText(recovery, isElection, i18n), stepText(recovery, steps, i18n)].filter(Boolean).join(' ');
   const lines = [t('running.since', { time: clock(recovery.startedAt) })];
-  return { kind: 'recovery', id: recovery.uid, title: recoveryTitle(recovery, t), lines, percent: null, href: paths.recovery(recovery.uid) };
+  return { kind: 'recovery', id: recovery.uid, title: recoveryTitle(recovery, t), headline, progress, lines, percent: null, href: paths.recovery(recovery.uid) };
+}
+
+const candidateOf = ({ successor, plan }: RecoveryRecord) => successor ?? plan?.candidate ?? null;
+
+// The forecast from before the failure is no substitute, because the recovery may choose another replica.
+function candidateText(recovery: RecoveryRecord, isElection: boolean, { t }: I18n): string {
+  if (recovery.isBeingUndone) return t('running.undoing');
+  if (!replacesPrimary(recovery)) return '';
+  const candidate = candidateOf(recovery);
+  if (candidate) return t('running.candidate', { candidate: keyText(candidate) });
+  return t(isElection ? 'running.electing' : 'running.noCandidate');
+}
+
+function stepText(recovery: RecoveryRecord, steps: StepView[], { t }: I18n): string {
+  const current = steps.findLast(({ endedAt }) => !endedAt) ?? steps.at(-1);
+  if (!current) return '';
+  const name = known('step', current.step, t);
+  const step = current.target && !sameKey(current.target, candidateOf(recovery)) ? `${name} (${keyText(current.target)})` : name;
+  return t(current.endedAt ? 'running.lastStep' : 'running.currentStep', { step });
 }
 
 export function ofRollingRestart(restart: RollingRestartView, i18n: I18n): Running {

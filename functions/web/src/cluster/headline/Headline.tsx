@@ -8,6 +8,7 @@ import { HealthBadge } from '../../common/HealthBadge';
 import { Name } from '../../common/Name';
 import { useI18n } from '../../i18n/I18n';
 import type { Running } from '../running';
+import { DrillBadge } from './DrillBadge';
 import { FailoverCountdown } from './FailoverCountdown';
 import { HeadlineLinks } from './HeadlineLinks';
 import { HoldCountdown } from './HoldCountdown';
@@ -27,12 +28,12 @@ export function Headline({ detail, running }: { detail: ClusterDetail; running: 
   const failoverAt = useFailoverCountdown(detail);
   const [first] = running;
   const leadsWithOperation = first && (cluster.isRecovering || cluster.health.state === 'healthy');
-  const what = leadsWithOperation ? t('running.headline', { title: first.title }) : reasonText(cluster, i18n);
-  const next = nextText(detail, situation, i18n);
+  const what = leadsWithOperation ? first.headline ?? t('running.headline', { title: first.title }) : reasonText(cluster, i18n);
+  const next = first?.progress || nextText(detail, situation, i18n);
   const isRunbookPrimary = action !== 'remedy' && action.label === 'runbook.title';
   return (
     <section className="headline" data-state={cluster.health.state} data-answer={answer?.state} data-hold={hold?.cause} aria-label={t('headline.title')}>
-      <div className="headline-what" aria-live="polite"><HealthBadge state={cluster.health.state} size="lg" mr={8} /><Name text={what} /></div>
+      <div className="headline-what" aria-live="polite"><HealthBadge state={cluster.health.state} size="lg" mr={8} /><DrillBadge cluster={cluster} /><Name text={what} /></div>
       <div className="headline-next">
         {failoverAt === null ? <span aria-live="polite"><Name text={next} /></span> : <FailoverCountdown at={failoverAt} />}
         {answer && hold?.until && <> <HoldCountdown until={hold.until} /></>}

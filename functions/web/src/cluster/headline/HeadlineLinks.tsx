@@ -14,6 +14,8 @@ export function HeadlineLinks({ detail: { cluster, state }, runbookCause }: { de
   const [, showAction] = useQueryValue('action');
   const reasons = cluster.health.reasons.length;
   const last = state.activeRecovery ? null : state.lastRecovery;
+  // In an outage, the result of an earlier recovery would read as the result of this one. Only a failed attempt explains it.
+  const showsResult = cluster.health.state !== 'down' || last?.result === 'failed';
   return (
     <div className="headline-links">
       <button type="button" className="plain-link" onClick={() => showAction('details')}>{reasons > 1 ? t('headline.reasons', { n: reasons }) : t('headline.details')}</button>
@@ -21,8 +23,8 @@ export function HeadlineLinks({ detail: { cluster, state }, runbookCause }: { de
       {runbookCause && <Link className="link" href={runbookOf(runbookCause.finding)}>{t('runbook.title')}</Link>}
       {last && !last.acknowledgement && (
         <div className="headline-last" data-last-recovery={last.uid}>
-          <Link className="link short" href={paths.recovery(last.uid)}><bdi>{recoveryTitle(last, t)} · {clock(last.startedAt)}</bdi></Link>
-          <div className="wide-only"><StatusBadge status={last.result} /> <LossBadge recovery={last} /></div>
+          <Link className="link short" href={paths.recovery(last.uid)}><bdi>{showsResult ? recoveryTitle(last, t) : t('cluster.lastRecovery')} · {clock(last.startedAt)}</bdi></Link>
+          {showsResult && <div className="wide-only"><StatusBadge status={last.result} /> <LossBadge recovery={last} /></div>}
         </div>
       )}
     </div>

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { AnswerView, ClusterSummary, HoldView } from '../../api/types';
+import type { AnswerView, ClusterSummary, HoldView, JobView, RecoveryRecord, StepView } from '../../api/types';
 import { detail, english, finding, key, verdict } from '../fixture';
-import type { Running } from '../running';
+import { ofRecovery, type Running } from '../running';
 import { primaryActionOf } from './primaryAction';
-import { nextText, situationOf } from './situation';
+import { isCausedByDrill, nextText, situationOf } from './situation';
 
 const hold = (cause: HoldView['cause'], until: string | null = null): HoldView => ({ cause, until, recoveryUid: '', advice: '' });
 const answer: AnswerView = { instance: key('db1'), code: 'deadPrimary', kind: 'deadPrimary', state: 'byHand', reason: '', hold: hold('disabledForCluster') };
@@ -47,4 +47,30 @@ describe('what happens next', () => {
     const shown = detail(change);
     expect(nextText(shown, situationOf(shown), english)).toBe(expected);
   });
+});
+
+describe('a running recovery', () => {
+  const repoint = { step: 'repoint', target: key('db3'), endedAt: 'noon' };
+  const planned = { plan: { candidate: key('db2') } };
+  it.each<[string, object, object[], boolean]>([
+    ['The agents are electing the new primary.', {}, [], true],
+    ['The candidate is db2:3306. Last step: Point at the new source (db3:3306).', planned, [repoint], true],
+    ['The candidate is db2:3306. Step: Promote.', planned, [{ step: 'promote', target: key('db2'), endedAt: null }, repoint], false],
+    ['Its changes are being undone.', { ...planned, isBeingUndone: true }, [], false],
+    ['', { ...planned, kind: 'readOnlyPrimary' }, [], false],
+  ])('says "%s"', (expected, change, steps, isElection) => {
+    const recovery = { uid: 'u', kind: 'deadPrimary', failed: key('db1'), ...change } as RecoveryRecord;
+    expect(ofRecovery(recovery, steps as StepView[], isElection, english).progress).toBe(expected);
+  });
+});
+
+describe('a drill', () => {
+  const replaced = { successor: key('db2') };
+  it.each<[string, Partial<ClusterSummary>, object, boolean]>([
+    ['explains the outage that follows its fault', down, { drill: { successor: null } }, true],
+    ['explains the repair', verdict('degraded', 'former-primary-down'), { drill: replaced }, true],
+    ['does not explain an outage before its fault', down, { drill: null }, false],
+    ['does not explain an outage after its failover', down, { drill: replaced }, false],
+    ['explains nothing when it has ended', down, { state: 'failed', drill: { successor: null } }, false],
+  ])('%s', (_, change, job, expected) => expect(isCausedByDrill(detail(change).cluster, [{ state: 'running', ...job } as JobView])).toBe(expected));
 });

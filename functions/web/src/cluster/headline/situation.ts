@@ -1,5 +1,5 @@
 import { sameKey } from '../../api/key';
-import type { AnswerView, ClusterDetail, HoldView } from '../../api/types';
+import type { AnswerView, ClusterDetail, ClusterSummary, HoldView, JobView } from '../../api/types';
 import { answerText, blockerOf, outlookText } from '../../clusters/outlook';
 import { leadingCause } from '../../clusters/reason';
 import type { I18n } from '../../i18n/I18n';
@@ -32,6 +32,10 @@ export function situationOf({ cluster, state }: ClusterDetail): Situation {
   if (answer) return { ...situation, hold: answer.hold };
   return { ...situation, hold: blockerOf(cluster) ? null : cluster.failoverHold };
 }
+
+/** Whether a drill explains the cluster's state. An outage before its fault, or after its failover, is a real one. */
+export const isCausedByDrill = ({ health }: ClusterSummary, jobs: JobView[]): boolean =>
+  jobs.some(({ state, drill }) => state === 'running' && drill && (!drill.successor || health.state !== 'down'));
 
 /** What happens next, or why nothing does. */
 export function nextText({ cluster, state }: ClusterDetail, { cause, answer, needsOperator, hold }: Situation, i18n: I18n): string {
