@@ -140,6 +140,23 @@ public sealed class TaskTests(Chromium chromium)
     }
 
     [Fact]
+    public async Task Creating_a_cluster_is_found_in_the_menu_and_comes_before_the_manual_setup()
+    {
+        await using var fleet = await StillFleet.StartAsync();
+        await fleet.AddAsync("shop", "shop", 3);
+        await using var visit = await chromium.VisitAsync(fleet.Address);
+        await visit.OpenAsync("");
+
+        await visit.Link("Add cluster").ClickAsync();
+
+        await Assertions.Expect(visit.Page.Locator("main h2").First).ToHaveTextAsync("Create a protected cluster");
+        await Assertions.Expect(visit.Text("ham4db init")).ToBeInViewportAsync();
+        await Assertions.Expect(visit.Button("Discover")).ToBeVisibleAsync();
+        await visit.PictureAsync("task-add");
+        Assert.Equal([], visit.Problems);
+    }
+
+    [Fact]
     public async Task An_empty_installation_says_what_to_copy_and_what_is_missing()
     {
         await using var fleet = await StillFleet.StartAsync(o => o with { PostgreSQLTopologyUser = "ham4db" });

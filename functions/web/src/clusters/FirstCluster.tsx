@@ -1,8 +1,7 @@
 import { Text } from '@mantine/core';
 import { useQueryValue } from '../common/useQueryValue';
-import { Setup } from '../discover/Setup';
+import { AddCluster } from '../discover/AddCluster';
 import { useT } from '../i18n/I18n';
-import { CreateCluster } from '../setup/CreateCluster';
 
 /** The empty page: create a cluster, or discover an existing one. */
 export function FirstCluster() {
@@ -12,9 +11,7 @@ export function FirstCluster() {
   return (
     <>
       <Text>{t('clusters.none')}</Text>
-      <CreateCluster />
-      <Text>{t('clusters.existing')}</Text>
-      <Setup />
+      <AddCluster />
     </>
   );
 }

@@ -1,15 +1,13 @@
 import { Stack, Title } from '@mantine/core';
 import { useT } from '../i18n/I18n';
-import { CreateCluster } from '../setup/CreateCluster';
-import { Setup } from './Setup';
+import { AddCluster } from './AddCluster';
 
 export function DiscoverPage() {
   const t = useT();
   return (
     <Stack>
       <Title order={1} size="h2">{t('discover.title')}</Title>
-      <Setup />
-      <CreateCluster />
+      <AddCluster />
     </Stack>
   );
 }

@@ -47,7 +47,7 @@ export function Setup() {
           <Text size="sm">{t('discover.help')}</Text>
           <Group component="form" align="end" onSubmit={(e) => e.preventDefault()}>
             <TextInput flex={1} label={t('discover.address')} placeholder={`db1.example.com:${port}`} value={address} onChange={(e) => setAddress(e.currentTarget.value)} />
-            <ActionButton type="submit" size="sm" role="operator" disabled={!address.trim()} loading={send.isPending} onClick={() => send.mutate({ path: '/instances', engine, body: { instance: address.trim() } })}>{t('nav.discover')}</ActionButton>
+            <ActionButton type="submit" size="sm" role="operator" disabled={!address.trim()} loading={send.isPending} onClick={() => send.mutate({ path: '/instances', engine, body: { instance: address.trim() } })}>{t('discover.submit')}</ActionButton>
           </Group>
           <ErrorNotice error={send.error} />
           {found && <Alert color="green" role="status"><Link className="link" href={`/clusters/${encodeURIComponent(found.clusterId)}`}><Name text={t('discover.found', { instance: keyText(found.key) })} /></Link></Alert>}
