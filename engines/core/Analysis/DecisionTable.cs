@@ -200,21 +200,21 @@ static class DecisionTable
                 && i.TooFewSemiSync
                 && i.IsBinlogStuck
                 && i.RecoversLockedSemiSync,
-            "The primary's commits wait for semi-synchronous replicas that are not connected.",
+            "The primary's commits wait for replicas that are not connected.",
             RecoverSemiSync
         ),
         new(
             LockedSemiSyncPrimary,
             "LockedSemiSyncMaster",
             i => i.IsPrimary && i.IsInCharge && i.WaitsSemiSync && i.TooFewSemiSync && i.IsBinlogStuck,
-            "The primary's commits wait for semi-synchronous replicas that are not connected.",
+            "The primary's commits wait for replicas that are not connected.",
             Detect
         ),
         new(
             LockedSemiSyncPrimaryHypothesis,
             "LockedSemiSyncMasterHypothesis",
             i => i.IsPrimary && i.IsInCharge && i.WaitsSemiSync && i.TooFewSemiSync,
-            "The primary has too few semi-synchronous replicas: its commits may be waiting.",
+            "The primary has too few acknowledging replicas: its commits may be waiting.",
             None
         ),
         new(
@@ -226,7 +226,7 @@ static class DecisionTable
                 && i.WaitsSemiSync
                 && i.TooManySemiSync
                 && i.Policy.EnforceExactSemiSyncReplicas,
-            "The primary has more semi-synchronous replicas than it waits for.",
+            "The primary has more acknowledging replicas than it waits for.",
             RecoverSemiSync
         ),
         new(

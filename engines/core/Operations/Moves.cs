@@ -163,7 +163,7 @@ static class Moves
                 .Count(r => !leaving.Contains(r.Key) && r.Snapshot.SemiSync.ReplicaEnabled);
             if (semiSync.SourceEnabled && staying < semiSync.WaitForReplicaCount)
             {
-                yield return $"Commits on {source.Key} wait for {semiSync.WaitForReplicaCount} semi-synchronous replicas, and {staying} would be left.";
+                yield return $"Commits on {source.Key} wait for {semiSync.WaitForReplicaCount} of its replicas, and {staying} would be left.";
             }
         }
     }

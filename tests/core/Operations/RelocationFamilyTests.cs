@@ -128,7 +128,7 @@ public class RelocationFamilyTests
             .Snapshot([2, 3], s => s with { SemiSync = s.SemiSync with { ReplicaEnabled = true } });
         Assert.Empty(OperationText.Plan(fleet, "relocate 3 4").Warnings);
         Assert.Equal(
-            ["Commits on testhost:1 wait for 1 semi-synchronous replicas, and 0 would be left."],
+            ["Commits on testhost:1 wait for 1 of its replicas, and 0 would be left."],
             OperationText.Plan(fleet, "relocate-replicas 1 4").Warnings
         );
     }

@@ -19,7 +19,10 @@ static class MoveMethods
     public static readonly PointedMove Gtid = new(
         "by GTID",
         StepAction.RepointByGtid,
-        (replica, source) => $"Point {replica} at {source} by GTID.",
+        (replica, source) =>
+            replica.Engine == DatabaseEngine.MySql
+                ? $"Point {replica} at {source} by GTID."
+                : $"Point {replica} at {source}.",
         WhyNotByGtid
     );
 

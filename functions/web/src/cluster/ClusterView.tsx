@@ -3,6 +3,7 @@ import { Badge, Group, Stack, Title } from '@mantine/core';
 import type { ClusterDetail } from '../api/types';
 import { Name } from '../common/Name';
 import { useT } from '../i18n/I18n';
+import { inTermsOf } from '../i18n/terms';
 import { ShownSetup } from '../setup/ShownSetup';
 import { Headline } from './headline/Headline';
 import { JobsSection } from './jobs/JobsSection';
@@ -17,7 +18,7 @@ import { useRunning } from './useRunning';
 
 /** The layout of a cluster's page. Each section fetches what else it needs. */
 export function ClusterView({ detail }: { detail: ClusterDetail }) {
-  const t = useT();
+  const t = inTermsOf(detail.cluster.primary, useT());
   const running = useRunning(detail);
   const { alias, durability } = detail.cluster;
   return (

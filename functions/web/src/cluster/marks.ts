@@ -3,6 +3,7 @@ import type { InstanceView } from '../api/types';
 import { clockText, duration } from '../common/time';
 import type { Translate } from '../i18n/I18n';
 import type { Say } from '../i18n/service/sentences';
+import { inTermsOf } from '../i18n/terms';
 
 export type Health = 'ok' | 'warning' | 'error' | 'muted';
 
@@ -57,7 +58,8 @@ function problemsOf({ snapshot: { replication, condition }, role }: InstanceView
   return marks;
 }
 
-function decisionsOf(i: InstanceView, t: Translate): Mark[] {
+function decisionsOf(i: InstanceView, translate: Translate): Mark[] {
+  const t = inTermsOf(i.key, translate);
   const marks: Mark[] = [];
   const downtime = plannedDowntime(i);
   if (i.errantGtidSet) marks.push(mark(t('problem.errant_gtid'), t('mark.errant', { set: i.errantGtidSet }), 'red'));

@@ -9,12 +9,13 @@ import { Name } from '../common/Name';
 import { engineNames } from '../common/engineNames';
 import { duration } from '../common/time';
 import { useI18n } from '../i18n/I18n';
+import { inTermsOf } from '../i18n/terms';
 import { answerText, outlookText, successorOf } from './outlook';
 import { reasonText } from './reason';
 
 export function ClusterRow({ cluster, index, style }: { cluster: ClusterSummary; index: number; style: CSSProperties }) {
   const i18n = useI18n();
-  const { t } = i18n;
+  const t = inTermsOf(cluster.primary, i18n.t);
   const { state } = cluster.health;
   const said = state === 'healthy' ? '' : reasonText(cluster, i18n);
   const answer = cluster.answers[0];

@@ -14,7 +14,7 @@ describe('reasonText', () => {
     ['The primary is dead: db1:3306', { ...verdict('down', 'no-writable-primary'), findings: [errant, dead] }],
     ['The router has no writer.', { ...verdict('down', 'router-problem', 'The router has no writer.'), findings: [errant] }],
     ['A barrier is on.', { ...verdict('down', 'no-writable-primary', 'A barrier is on.'), findings: [errant] }],
-    ['A replica of this server has errant transactions: db1:3306', { ...verdict('atRisk', 'topology-warning'), findings: [errant] }],
+    ['A replica of this server has diverged: db1:3306', { ...verdict('atRisk', 'topology-warning'), findings: [errant] }],
     ['The former primary is down: db3:3306', { ...verdict('degraded', 'former-primary-down'), findings: [finding({ code: 'formerPrimaryDown', instance: key('db3') })] }],
     ['A failover would not start automatically', verdict('atRisk', 'failover-not-automatic')],
     ['Not monitored since noon', { ...verdict('degraded', 'not-monitored'), isStale: true, probedAt: 'noon' }],

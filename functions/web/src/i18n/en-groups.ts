@@ -30,7 +30,7 @@ export const groups = {
   'kind.plannedTakeover': 'switchover',
   'kind.deadIntermediate': 'failover of an intermediate primary',
   'kind.deadGroupMember': 'failover of a group member',
-  'kind.semiSyncReplicas': 'semi-sync replicas adjusted',
+  'kind.semiSyncReplicas': 'acknowledging replicas adjusted',
   'kind.readOnlyPrimary': 'primary made writable',
   'kind.duplicatePrimary': 'one of two primaries stopped',
   'kind.deadStandby': 'standby started',

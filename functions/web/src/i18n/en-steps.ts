@@ -64,7 +64,7 @@ export const steps = {
   'step.repoint-pseudo-gtid': 'Repoint by Pseudo-GTID',
   'step.stop-replication': 'Stop replication',
   'step.start-replication': 'Start replication',
-  'step.repoint-gtid': 'Repoint by GTID',
+  'step.repoint-gtid': 'Point at the new source',
   'step.apply-to-source': 'Catch up with the source',
   'step.apply-to-siblings': 'Catch up with siblings',
   'step.repoint-up': 'Move up',

@@ -6,6 +6,7 @@ import { guidance } from './en-guidance';
 import { setup } from './en-setup';
 import { sites } from './en-sites';
 import { steps } from './en-steps';
+import { wal } from './en-wal';
 import { work } from './en-work';
 
 export const en = {
@@ -17,6 +18,7 @@ export const en = {
   ...setup,
   ...sites,
   ...steps,
+  ...wal,
   ...work,
   'app.title': 'Ham4Db',
   'nav.main': 'Main',

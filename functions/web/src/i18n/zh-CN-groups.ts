@@ -32,7 +32,7 @@ export const groupsZhCN: Record<keyof typeof groups, string> = {
   'kind.plannedTakeover': '计划内切换',
   'kind.deadIntermediate': '级联从库的故障切换',
   'kind.deadGroupMember': '组成员的故障切换',
-  'kind.semiSyncReplicas': '修正半同步从库',
+  'kind.semiSyncReplicas': '修正确认提交的从库',
   'kind.readOnlyPrimary': '主库设为可写',
   'kind.duplicatePrimary': '停止两个主库之一',
   'kind.deadStandby': '启动备库',

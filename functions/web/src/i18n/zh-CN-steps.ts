@@ -65,7 +65,7 @@ export const stepsZhCN: Record<keyof typeof steps, string> = {
   'step.repoint-pseudo-gtid': '按 Pseudo-GTID 更换复制源',
   'step.stop-replication': '停止复制',
   'step.start-replication': '启动复制',
-  'step.repoint-gtid': '按 GTID 更换复制源',
+  'step.repoint-gtid': '指向新的源',
   'step.apply-to-source': '追平复制源',
   'step.apply-to-siblings': '追平同级从库',
   'step.repoint-up': '上移一级',

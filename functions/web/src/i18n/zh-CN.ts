@@ -7,6 +7,7 @@ import { guidanceZhCN } from './zh-CN-guidance';
 import { setupZhCN } from './zh-CN-setup';
 import { sitesZhCN } from './zh-CN-sites';
 import { stepsZhCN } from './zh-CN-steps';
+import { walZhCN } from './zh-CN-wal';
 import { workZhCN } from './zh-CN-work';
 
 export const zhCN: Messages = {
@@ -18,6 +19,7 @@ export const zhCN: Messages = {
   ...setupZhCN,
   ...sitesZhCN,
   ...stepsZhCN,
+  ...walZhCN,
   ...workZhCN,
   'app.title': 'Ham4Db',
   'nav.main': '主导航',

@@ -4,6 +4,7 @@ import { Name } from '../common/Name';
 import { Risks } from '../common/Risks';
 import { Said } from '../common/Said';
 import { useI18n } from '../i18n/I18n';
+import { inTermsOf } from '../i18n/terms';
 import { Charts } from './Charts';
 import { Errant } from './Errant';
 import { Facts } from './Facts';
@@ -13,7 +14,8 @@ import { RecentEvents } from './RecentEvents';
 import { Tags } from './Tags';
 
 export function InstanceDetail({ cluster, instance, onMove }: { cluster: ClusterSummary; instance: InstanceView; onMove: () => void }) {
-  const { t, say } = useI18n();
+  const { t: translate, say } = useI18n();
+  const t = inTermsOf(instance.key, translate);
   const r = instance.snapshot.replication;
   return (
     <Stack>

@@ -8,6 +8,7 @@ import { Loaded } from '../common/Loaded';
 import { Name } from '../common/Name';
 import { Said } from '../common/Said';
 import { useT } from '../i18n/I18n';
+import { inTermsOf } from '../i18n/terms';
 
 export function useRejoinPlan(instance: InstanceView, enabled: boolean) {
   const path = paths.instance(instance.key, '/rejoin');
@@ -16,7 +17,7 @@ export function useRejoinPlan(instance: InstanceView, enabled: boolean) {
 
 /** What would be discarded if a former primary was set back, and why it has not rejoined by itself. */
 export function RejoinDryRun({ instance }: { instance: InstanceView }) {
-  const t = useT();
+  const t = inTermsOf(instance.key, useT());
   const plan = useRejoinPlan(instance, true);
   return (
     <Loaded query={plan}>

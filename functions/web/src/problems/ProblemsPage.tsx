@@ -7,6 +7,7 @@ import { known } from '../common/known';
 import { Name } from '../common/Name';
 import { Said } from '../common/Said';
 import { useT } from '../i18n/I18n';
+import { inTermsOf } from '../i18n/terms';
 import { CauseAlert } from './CauseAlert';
 import { causesOf } from './causes';
 import { UnhealthyClusters } from './UnhealthyClusters';
@@ -39,7 +40,7 @@ export function ProblemsPage() {
                 {instances.map((i) => (
                   <Table.Tr key={keyText(i.key)}>
                     <Table.Td className="mono"><Link className="link" href={`/clusters/${encodeURIComponent(i.clusterId)}?instance=${encodeURIComponent(keyText(i.key))}`}><Name text={keyText(i.key)} /></Link></Table.Td>
-                    <Table.Td>{i.problems.map((p) => known('problem', p, t)).join(', ')}{i.downtime && <Badge ml={6} color="gray">{t('problems.downtimed')}</Badge>}</Table.Td>
+                    <Table.Td>{i.problems.map((p) => known('problem', p, inTermsOf(i.key, t))).join(', ')}{i.downtime && <Badge ml={6} color="gray">{t('problems.downtimed')}</Badge>}</Table.Td>
                     <Table.Td><Said text={[i.lastCheckError, i.snapshot.replication?.receiverError, i.snapshot.replication?.applierError].filter(Boolean).join('\n')} /></Table.Td>
                   </Table.Tr>
                 ))}

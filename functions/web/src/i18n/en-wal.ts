@@ -1,0 +1,20 @@
+/** The terms of PostgreSQL and openGauss. `inTermsOf` uses each in place of the message without the prefix. */
+export const wal = {
+  'wal.field.serverId': 'System identifier',
+  'wal.field.binlog': 'WAL position',
+  'wal.field.receiver': 'WAL receiver',
+  'wal.field.applier': 'WAL replay',
+  'wal.field.receiverError': 'WAL receiver error',
+  'wal.field.applierError': 'WAL replay error',
+  'wal.field.read': 'Received up to',
+  'wal.field.executed': 'Replayed up to',
+  'wal.instance.gtid': 'WAL by timeline',
+  'wal.field.executedGtid': 'Applied',
+  'wal.field.errant': 'Diverged',
+  'wal.instance.semiSync': 'Synchronous replication',
+  'wal.problem.errant_gtid': 'diverged',
+  'wal.mark.errant': 'diverged WAL: {set}',
+  'wal.action.rejoinHelp': 'The server becomes a replica of {source}. These unreplicated transactions are discarded:',
+  'wal.durability.semiSynchronous': 'partly synchronous',
+  'wal.durability.semiSynchronous.help': 'Commits wait for a standby, but a setting lets some complete without one.',
+} as const;
