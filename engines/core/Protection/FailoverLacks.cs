@@ -90,7 +90,7 @@ internal static class FailoverLacks
             yield return new(
                 LackCode.MissingWitnesses,
                 "The replica does not renew the primary's write lease.",
-                "Enable automatic failover, and let the primary's agent reach the HTTP port of the replica's agent.",
+                "Let the primary's agent reach the HTTP port of the replica's agent.",
                 missing
             );
         }

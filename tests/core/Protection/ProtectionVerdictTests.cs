@@ -461,7 +461,7 @@ public sealed class ProtectionVerdictTests
             f => f.Setup(1, s => s with { LeaseWitnesses = [s.LeaseWitnesses![0]] }),
             "missing-witnesses",
             [3],
-            "HTTP port"
+            "Let the primary's agent reach the HTTP port"
         ),
     };
 
