@@ -14,6 +14,16 @@ namespace Ham4Db.Web.Tests;
 /// <summary>The cluster page in front of real servers, agents and HAProxy.</summary>
 public sealed class ClusterPageLiveTests(Chromium chromium)
 {
+    // A wrong word may be visible for only a moment.
+    private const string RecordTexts = """
+        () => {
+          window.texts = new Set();
+          const main = document.querySelector('main');
+          new MutationObserver(() => main.innerText.split('\n').forEach(line => texts.add(line)))
+            .observe(main, { subtree: true, childList: true, characterData: true });
+        }
+        """;
+
     private static readonly IReadOnlyList<string> Durable =
     [
         "sync-binlog=1",
@@ -33,6 +43,7 @@ public sealed class ClusterPageLiveTests(Chromium chromium)
             $"GRANT SELECT ON mysql.* TO {fleet.Topology.ManagerUser}",
             Cancelled
         );
+        await Task.WhenAll(fleet.Topology.Servers.Select(ProtectedSettings.AllowVotingAsync));
         await using var first = await MySqlAgent.StartAsync(fleet.Topology.Servers[0], manager);
         await using var second = await MySqlAgent.StartAsync(fleet.Topology.Servers[1], manager);
         await using var third = await MySqlAgent.StartAsync(fleet.Topology.Servers[2], manager);
@@ -54,6 +65,7 @@ public sealed class ClusterPageLiveTests(Chromium chromium)
         await Assertions.Expect(headline).ToHaveAttributeAsync("data-state", "healthy");
         await visit.PictureAsync("manual-cluster");
 
+        await page.EvaluateAsync(RecordTexts);
         fleet.Topology.Servers[0].Hang();
         await Assertions.Expect(page.GetByRole(AriaRole.Timer)).ToContainTextAsync("at the earliest");
         await Assertions.Expect(headline).ToHaveAttributeAsync("data-state", "down");
@@ -64,6 +76,9 @@ public sealed class ClusterPageLiveTests(Chromium chromium)
         await Assertions.Expect(page.GetByRole(AriaRole.Timer)).ToHaveCountAsync(0);
         await Assertions.Expect(Node(page, fleet.Key(0))).ToContainTextAsync("former primary");
         await Assertions.Expect(headline).ToHaveAttributeAsync("data-state", "degraded");
+        var shown = await page.EvaluateAsync<string>("[...window.texts].join('\\n')");
+        Assert.Contains("Protection in use", shown, StringComparison.Ordinal);
+        Assert.DoesNotMatch("Not protected|Fencing:Enabled", shown);
         await visit.PictureAsync("live-former-primary");
         await page.SetViewportSizeAsync(375, 760);
         await Assertions.Expect(page.Locator("tbody tr")).ToHaveCountAsync(3);

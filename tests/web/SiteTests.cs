@@ -67,6 +67,7 @@ public sealed class SiteTests(Chromium chromium)
         await using var fleet = await StartAsync(servers: 3);
         var manager = new Uri($"http://{fleet.Options.ListenAddress}");
         await fleet.Topology.Primary.ExecuteAsync($"GRANT SELECT ON mysql.* TO {fleet.Topology.ManagerUser}", Token);
+        await Task.WhenAll(fleet.Topology.Servers.Select(ProtectedSettings.AllowVotingAsync));
         await using var first = await MySqlAgent.StartAsync(fleet.Topology.Servers[0], manager);
         await using var second = await MySqlAgent.StartAsync(fleet.Topology.Servers[1], manager);
         await using var third = await MySqlAgent.StartAsync(fleet.Topology.Servers[2], manager);
