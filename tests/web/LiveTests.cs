@@ -26,9 +26,9 @@ public sealed class LiveTests(Chromium chromium)
         );
         await using var visit = await chromium.VisitAsync($"http://{fleet.Options.ListenAddress}");
         var page = visit.Page;
+        await page.APIRequest.GetAsync($"/api/set-cluster-alias/{fleet.ClusterId}?alias=shop");
         await page.GotoAsync("/");
-        await page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = fleet.Key(0).ToString() })
-            .First.ClickAsync();
+        await visit.Link("shop").First.ClickAsync();
         await Assertions.Expect(page.Locator(".instance-node")).ToHaveCountAsync(5);
         await Assertions.Expect(Node(page, fleet.Key(0))).ToHaveAttributeAsync("data-role", "primary");
         await page.EvaluateAsync("window.isTheSame = true");
