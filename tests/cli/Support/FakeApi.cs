@@ -24,6 +24,9 @@ public sealed class FakeApi : IAsyncDisposable
 
     public Uri Address => new(_app.Urls.Single());
 
+    /// <summary>How long it takes to respond.</summary>
+    public TimeSpan Delay { get; set; }
+
     /// <summary>Paths and queries, as they were sent.</summary>
     public ConcurrentQueue<string> Asked { get; } = [];
 
@@ -69,6 +72,7 @@ public sealed class FakeApi : IAsyncDisposable
             target,
             (404, """{"title":"Not Found","status":404,"detail":"no such thing"}""")
         );
+        await Task.Delay(Delay, context.RequestAborted);
         context.Response.StatusCode = status;
         await context.Response.WriteAsync(body);
     }
