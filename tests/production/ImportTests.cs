@@ -36,6 +36,10 @@ public sealed class ImportTests(Supplies supplies)
             ? $"psql -At postgresql://reports:SECRET@{Manual.VirtualIp}:5000/shop -c"
             : $"mariadb -NB -h {Manual.VirtualIp} -P 5000 -u reports -pSECRET shop -e";
         Assert.Equal("3", await lab.ControlAsync("client", $"{query} 'SELECT COUNT(*) FROM few'"));
+        await lab.ControlAsync(
+            "client",
+            $"! {query} 'SELECT * FROM {(lab.IsPostgreSql ? "pg_authid" : "ham4db_store.ham4db_state")}'"
+        );
         await lab.RunAsync("db1", "ham4db check shop | tail -n 1 | grep -x ' *Protected.'");
     }
 }

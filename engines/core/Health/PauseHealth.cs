@@ -19,6 +19,7 @@ internal static class PauseHealth
                 : $"{pause.By} paused the cluster at {pause.At:u}.",
             pause.IsOverdue ? $"It was to be resumed by {pause.Until:u}." : "",
             "Ham4Db changes nothing, and replaces no primary.",
+            "After a restore, resume with --from.",
             pause.HoldsApplications ? "The routers hold applications back." : "",
             acceptsWrites ? "" : "No server is known to accept commits.",
             writers.Count > 1 ? $"Several servers are writable: {string.Join(", ", writers)}." : "",

@@ -97,12 +97,15 @@ public sealed record CommitForecast(int Needed, int Available, CommitOutcome Out
             context.Policy.DataLoss == DataLossPolicy.Require
                 ? $"ham4db desired {context.Topology.ClusterId} --acknowledgers 0"
                 : $"ham4db desired {context.Topology.ClusterId} --when-too-few degrade";
-        var remedy = key.Engine == DatabaseEngine.OpenGauss ? "" : $" To release them instead, run '{command}'.";
+        var remedy =
+            key.Engine == DatabaseEngine.OpenGauss
+                ? ""
+                : $" If that happens, '{command}' releases them without a second copy.";
         return new(
             needed,
             available,
             CommitOutcome.Blocked,
-            $"{shortfall} Commits are blocked until a replica joins.{remedy}"
+            $"{shortfall} After its promotion, commits are blocked until a replica joins.{remedy}"
         );
     }
 
