@@ -109,10 +109,10 @@ internal sealed class ElectedMySql(
     }
 
     // A loaded dump replaces the accounts on every member. The open session keeps its privileges and hides that, but a
-    // term's marker needs a new one.
+    // term's marker needs a new one. Restored data can lack the privileges before elections have begun again.
     protected override ServerLook Review(VoterState state, ServerLook look)
     {
-        if (helper is null || !state.IsEnrolled || look is { Role: ServerRole.Down, Problem: null })
+        if (helper is null || look is { Role: ServerRole.Down, Problem: null })
         {
             return look;
         }
@@ -121,7 +121,7 @@ internal sealed class ElectedMySql(
         var interval = look.NeedsRenewal || look.Problem is not null ? UrgentAccountInterval : AccountInterval;
         if (_accountCheck.IsCompleted && time.GetElapsedTime(_accountCheckedAt) >= interval)
         {
-            _accountCheck = KeepAccountAsync();
+            _accountCheck = KeepAccountAsync(state.IsEnrolled);
         }
 
         // A renewal cuts the followers' links first, and would stop commits if it could not go on.
@@ -156,11 +156,11 @@ internal sealed class ElectedMySql(
         );
 
     /// <returns>False if the account lacks its privileges, and could not get them back.</returns>
-    private async Task<bool> KeepAccountAsync()
+    private async Task<bool> KeepAccountAsync(bool isEnrolled)
     {
         try
         {
-            await (await HasLostPrivilegesAsync() ? AdmitSelfAsync() : Task.CompletedTask);
+            await (await HasLostPrivilegesAsync(isEnrolled) ? AdmitSelfAsync() : Task.CompletedTask);
             return true;
         }
         catch (ActionFailedException exception)
@@ -174,8 +174,9 @@ internal sealed class ElectedMySql(
         }
     }
 
-    // A server that is starting, busy or full says nothing about the account.
-    private async Task<bool> HasLostPrivilegesAsync()
+    // A server that is starting, busy or full says nothing about the account. Outside elections, a refused login may
+    // be a restore that is still in progress.
+    private async Task<bool> HasLostPrivilegesAsync(bool isEnrolled)
     {
         try
         {
@@ -183,7 +184,7 @@ internal sealed class ElectedMySql(
         }
         catch (ActionFailedException exception)
         {
-            return exception.InnerException is MySqlException { ErrorCode: MySqlErrorCode.AccessDenied };
+            return isEnrolled && exception.InnerException is MySqlException { ErrorCode: MySqlErrorCode.AccessDenied };
         }
     }
 
