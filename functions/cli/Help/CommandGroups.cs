@@ -15,7 +15,7 @@ internal static class CommandGroups
             ["discover", "alias"]
         ),
         (
-            "See whether all is well",
+            "Check health",
             ["status", "check", "topology", "recoveries", "ack"],
             [
                 "clusters",

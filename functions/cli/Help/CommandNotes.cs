@@ -5,7 +5,7 @@ namespace Ham4Db.Cli.Help;
 /// <summary>What to know before running a command: how it can lose data, and which command is preferred.</summary>
 internal static class CommandNotes
 {
-    private const string AskStatus = "To ask whether all is well, use 'ham4db status'.";
+    private const string AskStatus = "To check a cluster's health, use 'ham4db status'.";
 
     private static readonly Dictionary<string, string> Losses = new(StringComparer.Ordinal)
     {
@@ -46,7 +46,7 @@ internal static class CommandNotes
         ["analysis"] = AskStatus,
         ["problems"] = AskStatus,
         ["detections"] = AskStatus,
-        ["check"] = "'ham4db status' says whether all is well now.",
+        ["check"] = "'ham4db status' shows the present health.",
         ["desired"] = AskStatus,
         ["maintenance"] = "To take one server out, use 'ham4db downtime begin'.",
         ["maintenance begin"] = "To take one server out, use 'ham4db downtime begin'.",
