@@ -79,12 +79,14 @@ public sealed partial class Voter(
     public Task<Report?> LeadAsync(long term) =>
         RespondAsync(async () =>
         {
-            // A term is led once, because a second process could write other commits at the same positions.
+            // A term is led once, because a second process could write other commits at the same positions. A late
+            // request can reach an agent that has lost its state, and with it the memory of having led.
             if (
                 !_state.IsEnrolled
                 || _state.Promised != term
                 || _state.Acted >= term
                 || _state.RecordOf(term) is not { } record
+                || !record.Names(name, _state.Id)
             )
             {
                 return false;

@@ -44,6 +44,10 @@ public sealed class ModelTests(ITestOutputHelper output)
         Assert.True(terms > count && demands > count / 2, "The runs have hardly exercised the protocol.");
     }
 
+    [Theory, InlineData(21768), InlineData(27284), InlineData(32410), InlineData(49931)]
+    public void An_agent_that_has_lost_its_state_refuses_a_late_order_to_lead(int seed) =>
+        Assert.Null(Play(seed).Judge.Violation);
+
     [Theory]
     [InlineData(Flaw.PrimaryStartsWritable)]
     [InlineData(Flaw.SealKeepsLink)]
