@@ -41,6 +41,8 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
     /// <inheritdoc/>
     public async Task<ServerLook> LookAsync(VoterState state)
     {
+        // A session keeps the privileges of its login, and an operator may just have granted those for elections.
+        await (state.IsEnrolled && !_state.IsEnrolled ? _session.DisposeAsync() : ValueTask.CompletedTask);
         _process = state.Charter == _state.Charter ? _process : null;
         _state = state;
         try

@@ -162,7 +162,9 @@ public sealed class ProtectionTests
         Assert.Contains("read-only mode: 'shop', 'writer'.", lacks, StringComparison.Ordinal);
 
         await primary.ExecuteAsync($"REVOKE {privilege} ON *.* FROM shop, writer", Token);
-        Assert.Contains("WITH GRANT OPTION", await cluster.CheckUntilAsync("no-elections"), StringComparison.Ordinal);
+        await cluster.WaitAsync("the advice on the agents' privileges", async () =>
+            (await cluster.CheckUntilAsync("no-elections")).Contains("WITH GRANT OPTION", StringComparison.Ordinal)
+        );
         await Task.WhenAll(topology.Servers.Select(ProtectedSettings.AllowVotingAsync));
         await AssertProtectedAsync(cluster);
         await new OutrunReplica(cluster).RunAsync(primary, second);
