@@ -86,6 +86,11 @@ public static class ZoneOutlook
             );
         }
 
+        if (primary.IsUnderElections && 2 * lost.Count >= topology.SiteOf(primary).Count())
+        {
+            return NeedsOperator(name, "too few agents would be left to elect a primary");
+        }
+
         return WhyNoFailover(Without(topology, lost), primary.Key, policy, gate) is { } reason
             ? NeedsOperator(name, reason)
             : Survives(name);

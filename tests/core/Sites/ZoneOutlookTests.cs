@@ -17,6 +17,21 @@ public sealed class ZoneOutlookTests
         Assert.Contains(expected, line.Description, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("abc", "need no operator")]
+    [InlineData("aabc", "too few agents would be left to elect a primary")]
+    [InlineData("aabcDEF", "too few agents would be left to elect a primary")]
+    [InlineData("aabcd", "need no operator")]
+    public void An_election_needs_a_majority_of_the_site_outside_the_zone(string zones, string expected)
+    {
+        var fleet = PlacedFleet.Of(zones);
+        fleet.Member([.. fleet.Ports], member => member with { IsUnderElections = true });
+
+        var line = ZoneOutlook.Check(fleet.Topology, new(), new()).First();
+
+        Assert.Contains(expected, line.Description, StringComparison.Ordinal);
+    }
+
     [Theory, InlineData("abcDEF", false), InlineData("abcDDD", true)]
     public void The_check_says_whether_a_standby_site_could_commit(string zones, bool hasTooFew)
     {
