@@ -99,6 +99,24 @@ public sealed class SettledLossTests
     }
 
     [Theory]
+    [InlineData(LossVerdict.None, null, "No acknowledged commit was lost.")]
+    [InlineData(LossVerdict.Possible, null, "The new primary lacks 3 transactions")]
+    [InlineData(LossVerdict.Possible, "dr", "3 transactions lost")]
+    public void Only_an_election_without_a_loss_proves_that_no_client_saw_the_commits(
+        LossVerdict verdict,
+        string? site,
+        string expected
+    )
+    {
+        var plan = Failover.Plan! with { Site = site, Loss = DataLoss.Nothing with { Verdict = verdict } };
+        var report = new RejoinReport(Old, "It has diverged.", ErrantGtidSet: null) { Lost = "3 transactions" };
+
+        var corrected = DemotionTransitions.CorrectLoss(Failover with { Plan = plan }, report, wasProtected: true);
+
+        Assert.StartsWith(expected, corrected.Plan?.Loss.Description, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_lost_site_proves_that_nothing_is_lost_only_when_all_of_its_data_has_returned(bool isRebuilt)

@@ -13,6 +13,12 @@ public sealed class SiteTests
         await using var lab = await SiteLab.StartAsync(engine, far: 3);
         await lab.AwaitLeaderAsync(SiteLab.StandbySite, primary: 0);
         await lab.Manager.RunAsync("place", lab.Address(2), "--promote", "never");
+        await lab.Cluster.WaitAsync("the warning about zone a", async () =>
+            $"{await lab.GetAsync("check?login=false")}".Contains(
+                "too few agents would be left",
+                StringComparison.Ordinal
+            )
+        );
 
         // The other zones fall behind, which would cost rows if the primary's neighbor could acknowledge.
         await lab.Network.CutFromManagerAsync(0, Token);
@@ -21,8 +27,17 @@ public sealed class SiteTests
         await Task.Delay(TimeSpan.FromSeconds(2), TimeProvider.System, Token);
         await lab.PowerOffAsync(0, 1);
 
+        // The zone had half of the votes, so the runbook's command is needed.
+        await lab.Cluster.WaitAsync("a failover that is held", async () =>
+            $"{await lab.Cluster.FindAsync()}".Contains("Too few agents respond", StringComparison.Ordinal)
+        );
+        var degraded = await Assert.ThrowsAsync<TopologyException>(() =>
+            lab.Manager.RunAsync("failover", lab.Address(0))
+        );
+        Assert.Contains($"{lab.Address(1)} was left behind", degraded.Message, StringComparison.Ordinal);
         var primary = await lab.AwaitWritesAsync();
         Assert.Equal(3, primary);
+        await lab.Manager.RunAsync("ack", lab.Name, "--comment", "seen");
         await lab.PowerOnAsync(0, 1);
         await lab.AwaitAcknowledgersAsync(primary, 0, 1, 2);
         await lab.AwaitLeaderAsync(SiteLab.StandbySite, primary);

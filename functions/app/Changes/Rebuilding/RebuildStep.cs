@@ -185,7 +185,11 @@ public sealed class RebuildStep(
         {
             return rebuild.Finish(export.Note);
         }
-        rebuild = rebuild.Note(export.Note.Length > 0 ? [export.Note] : []) with { IsSaved = export.IsComplete };
+        rebuild = rebuild.Note(export.Note.Length > 0 ? [export.Note] : []) with
+        {
+            IsSaved = export.IsComplete,
+            SavedTransactions = export.Transactions,
+        };
         if (!rebuild.Request.Copies())
         {
             return rebuild.Finish();

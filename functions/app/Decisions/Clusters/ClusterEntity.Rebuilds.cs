@@ -15,6 +15,11 @@ public sealed partial class ClusterEntity
     /// <summary>Stores the progress of a rebuild.</summary>
     public async Task UpdateRebuild(RebuildRecord rebuild)
     {
+        if (rebuild.SavedTransactions > 0)
+        {
+            await DecideAsync(state => CountLossAsync(state, rebuild));
+        }
+
         var isStored = await ApplyAsync(state =>
         {
             var updated = RebuildTransitions.Update(state, rebuild);
@@ -39,4 +44,21 @@ public sealed partial class ClusterEntity
                 ? (RebuildTransitions.Update(state, running with { CanceledBy = cancel.Cancel.By }), true)
                 : (state, false)
         );
+
+    // Under elections, no rejoin examines a former primary, so only its export tells what an operator has given up.
+    private Task<ClusterState> CountLossAsync(ClusterState state, RebuildRecord rebuild)
+    {
+        var (key, count) = (rebuild.Request.Instance, rebuild.SavedTransactions);
+        var isNews = state.Rebuilds.Any(stored => stored.Uid == rebuild.Uid && stored.SavedTransactions == 0);
+        var demoted = state.Demoted.FirstOrDefault(one => one.Key == key);
+        if (!isNews || demoted is not { WasProtected: true, WasLossless: false })
+        {
+            return Task.FromResult(state);
+        }
+
+        var report = new RejoinReport(key, "", "") { Lost = $"{count} transaction{(count == 1 ? "" : "s")}" };
+        return AmendAsync(state, demoted.RecoveryUid, recovery =>
+            DemotionTransitions.CorrectLoss(recovery, report, wasProtected: true)
+        );
+    }
 }

@@ -69,7 +69,11 @@ public sealed class ElectPrimary(
     {
         var (request, startedAt) = (input.Request, time.GetUtcNow());
         var state = await store.States.GetAsync(request.ClusterId, cancellationToken);
-        var topology = await reader.ReadAsync(request.ClusterId, cancellationToken);
+
+        // Right after a disaster, the stored probes still show the lost site, and so would hide the loss.
+        var topology = request is { Kind: RecoveryKind.DeadPrimary, Site: not null }
+            ? await reader.ProbeAsync(request.ClusterId, FailoverTimeouts.Probe, request.Primary, cancellationToken)
+            : await reader.ReadAsync(request.ClusterId, cancellationToken);
         if (!state.HoldsElections())
         {
             return OutcomeOf(input).With("The agents no longer elect the primary. Nothing was changed.");
@@ -93,14 +97,17 @@ public sealed class ElectPrimary(
             {
                 Kind = request.Kind,
             };
+
+        // A restored or sealed primary responds, so the operator's word must also count if it is only read-only.
+        var isForced = request is { IsForced: true, Kind: not RecoveryKind.PlannedTakeover };
         intent = intent with
         {
             Rules =
                 request.Site is { } site && isDue
                     ? ElectionWishes.Succeeding(newest, ElectionWishes.RulesOf(state, topology, site))
                     : intent.Rules,
-            AcceptsLoss = request is { IsForced: true, Kind: RecoveryKind.DeadPrimary },
-            IsForced = request is { IsForced: true, Kind: RecoveryKind.DeadPrimary },
+            AcceptsLoss = isForced,
+            IsForced = isForced,
         };
 
         if (request.Kind == RecoveryKind.PlannedTakeover)
@@ -148,7 +155,7 @@ public sealed class ElectPrimary(
             kept.Record.Term,
             kept.Record.MayLoseCommits
         );
-        return await CompleteAsync(
+        var outcome = await CompleteAsync(
             input,
             ElectionWishes.PlanOf(plan, kept.Record, request.Primary.Engine),
             elected,
@@ -156,6 +163,12 @@ public sealed class ElectPrimary(
             startedAt,
             cancellationToken
         );
+        return outcome.Successor is null
+            ? outcome
+            : outcome with
+            {
+                Errors = [.. outcome.Errors, .. ElectionGaps.Of(request, plan, topology, last)],
+            };
 
         async Task<(Decision, Survey)> DriveAsync()
         {

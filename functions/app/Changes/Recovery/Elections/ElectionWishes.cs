@@ -124,9 +124,6 @@ internal static class ElectionWishes
                 $"Let {key} replicate from {successor}."
             )),
         ];
-        var loss = record.MayLoseCommits
-            ? $"Commits may be lost: a server that may have their only copy has not shown its log."
-            : $"No data loss: the agents have compared their logs, and {successor} has every acknowledged commit.";
         return planned with
         {
             Candidate = successor,
@@ -136,15 +133,25 @@ internal static class ElectionWishes
             Steps = [.. steps.OfType<PlanStep>()],
             LostReplicas = [],
             Commits = null,
-            Loss = new(
-                engine == DatabaseEngine.MySql ? DurabilityClass.SemiSynchronous : DurabilityClass.Synchronous,
-                "",
-                loss
-            )
-            {
-                Verdict = record.MayLoseCommits ? LossVerdict.Possible : LossVerdict.None,
-            },
+            Loss = LossOf(planned, successor, record.MayLoseCommits),
         };
+    }
+
+    private static DataLoss LossOf(RecoveryPlan planned, InstanceKey successor, bool mayLoseCommits)
+    {
+        // The agents know only that the old site has not shown its logs. The last probe tells how far ahead it was.
+        var isDisaster = planned is { Kind: RecoveryKind.DeadPrimary, Site: not null };
+        if (mayLoseCommits && isDisaster && planned.Loss.Verdict != LossVerdict.None)
+        {
+            return planned.Loss;
+        }
+
+        var description = mayLoseCommits
+            ? "Commits may be lost: a server that may have their only copy has not shown its log."
+            : $"No data loss: the agents have compared their logs, and {successor} has every acknowledged commit.";
+        var durability =
+            successor.Engine == DatabaseEngine.MySql ? DurabilityClass.SemiSynchronous : DurabilityClass.Synchronous;
+        return new(durability, "", description) { Verdict = mayLoseCommits ? LossVerdict.Possible : LossVerdict.None };
     }
 
     /// <summary>Why no primary can be elected, with the servers that could change that.</summary>
@@ -152,14 +159,18 @@ internal static class ElectionWishes
     {
         var record = seen.Records is [.., var newest] ? newest : null;
         var absent = (record?.Rules ?? rules).Voters().Where(name => !seen.Runs(name));
-        var awaited = string.Join(", ", wait.Awaited.Where(name => !seen.Runs(name)).Union(absent));
+        var silent = wait.Awaited.Where(name => !seen.Runs(name)).Union(absent).ToList();
+        var awaited = string.Join(", ", silent);
+
+        // A restored primary that has written over its log will never show one.
+        var hasSeenEveryLog = silent.TrueForAll(name => seen.Of(name) is { IsForked: true });
         var forgetful = string.Join(", ", wait.Awaited.Where(seen.Runs));
         var force = $"To proceed anyway, run 'ham4db recover {record?.Primary}'.";
         return wait.Obstacle switch
         {
             Obstacle.NoMajority when forgetful.Length > 0 =>
                 $"The agents of {forgetful} have lost their state, so their votes do not count.{Waiting()} {force}",
-            Obstacle.CommitsMayBeMissing when awaited.Length == 0 =>
+            Obstacle.CommitsMayBeMissing when hasSeenEveryLog =>
                 $"Every server has lost commits that it had acknowledged, as after a restore. {force}",
             Obstacle.NoMajority =>
                 $"Too few agents respond to elect a primary. Ham4Db is waiting for {awaited}. {force}",

@@ -4,4 +4,8 @@ namespace Ham4Db.Functions.Changes;
 /// <param name="Note">Where the export is, or why it failed.</param>
 /// <param name="IsComplete">The export is proven to hold everything that only this server has.</param>
 /// <param name="HasFailed">Nothing was saved.</param>
-public sealed record ExportOutcome(string Note, bool IsComplete, bool HasFailed = false);
+public sealed record ExportOutcome(string Note, bool IsComplete, bool HasFailed = false)
+{
+    /// <summary>How many transactions it has saved; 0 also if they were not counted.</summary>
+    public long Transactions { get; init; }
+}

@@ -134,7 +134,7 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
         result.Complete &= isMySql ? LogsEverything(member.Snapshot, demotion, follows) : demotion is not null;
         var note = Describe(key, result);
         await RecordAsync(demotion?.RecoveryUid ?? uid, key, note, operation, cancellationToken);
-        return new(note, result.Complete);
+        return new(note, result.Complete) { Transactions = (long)result.Transactions };
     }
 
     private static string OperationOf(string uid) => $"{uid}-export";

@@ -86,12 +86,23 @@ internal static class DemotionTransitions
             return recovery;
         }
 
-        // In a protected cluster every commit waits for a replica, so no client has seen these succeed.
-        if (wasProtected && !report.WroteAlone)
+        // In a protected cluster every commit waits for a replica of its site. No client has seen these succeed, unless
+        // the election went ahead without such a replica.
+        if (wasProtected && !report.WroteAlone && plan is not { Kind: RecoveryKind.DeadPrimary, Site: not null })
         {
-            var description =
-                $"No acknowledged commit was lost. {report.Lost} on {report.Key} never got an acknowledgment.";
-            return recovery with { Plan = plan with { Loss = plan.Loss with { Description = description } } };
+            var found = plan.Loss.Verdict is null or LossVerdict.None
+                ? plan.Loss with
+                {
+                    Description =
+                        $"No acknowledged commit was lost. {report.Lost} on {report.Key} never got an acknowledgment.",
+                }
+                : plan.Loss with
+                {
+                    Correction = report.Lost,
+                    Description =
+                        $"The new primary lacks {report.Lost} of {report.Key}, which clients may have seen succeed.",
+                };
+            return recovery with { Plan = plan with { Loss = found } };
         }
 
         // A primary that waited for its replicas usually dies with commits that no client has been told of.

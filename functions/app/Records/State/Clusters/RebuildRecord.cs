@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Ham4Db.Core.Rebuilding;
 
 namespace Ham4Db.Functions.Records;
@@ -55,6 +56,10 @@ public sealed record RebuildRecord : StoredRecord
 
     /// <summary>Everything that only this server had is known to be exported.</summary>
     public bool IsSaved { get; init; }
+
+    /// <summary>How many transactions the export has; 0 also if they were not counted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long SavedTransactions { get; init; }
 
     /// <summary>The agent may have been told to replace the data.</summary>
     public bool MayBeInstalled { get; init; }
