@@ -65,7 +65,9 @@ public sealed class ClusterPageLiveTests(Chromium chromium)
         await Assertions.Expect(headline).ToHaveAttributeAsync("data-state", "healthy");
         await visit.PictureAsync("manual-cluster");
 
+        // The whole host hangs, because an agent would restart its server before the page could show it as replaced.
         await page.EvaluateAsync(RecordTexts);
+        first.Kill();
         fleet.Topology.Servers[0].Hang();
         await Assertions.Expect(page.GetByRole(AriaRole.Timer)).ToContainTextAsync("at the earliest");
         await Assertions.Expect(headline).ToHaveAttributeAsync("data-state", "down");

@@ -220,9 +220,11 @@ internal abstract class RebuildLab : IAsyncDisposable
     public async Task<string> ErrorAsync() => $"{(await ReachAsync("ended")).GetProperty("error")}";
 
     public Task WaitForMembersAsync(int count) =>
-        WaitAsync($"{count} members", async () =>
-            (await Manager.TryGetAsync($"api/v2/clusters/{Address(Primary)}"))?.GetProperty("members").GetArrayLength()
-            == count
+        WaitAsync($"{count} members and their primary", async () =>
+            await Manager.TryGetAsync($"api/v2/clusters/{Address(Primary)}") is { } detail
+            && detail.GetProperty("members").GetArrayLength() == count
+            && detail.GetProperty("cluster").TryGetProperty("primary", out var primary)
+            && primary.ValueKind == JsonValueKind.Object
         );
 
     public async Task AssertFollowAsync(params int[] servers)

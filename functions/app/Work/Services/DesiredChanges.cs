@@ -7,7 +7,7 @@ namespace Ham4Db.Functions.Work;
 internal sealed class DesiredChanges(FleetStore store, TopologyReader reader, TimeProvider time)
 {
     // The monitor stores what it learns at any time, and the repairs of the previous change may still be running.
-    private const int Attempts = 40;
+    private const int Attempts = 100;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
 
     /// <returns>The desired state that was stored.</returns>
