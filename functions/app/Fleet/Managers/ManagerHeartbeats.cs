@@ -36,6 +36,7 @@ public sealed class ManagerHeartbeats(
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Seen> _seen = new(StringComparer.Ordinal);
+    private readonly LatestBeats _latest = new();
     private readonly Dictionary<int, long> _outOfReach = [];
     private readonly DateTimeOffset _started = time.GetUtcNow();
     private readonly long _startTimestamp = time.GetTimestamp();
@@ -338,7 +339,7 @@ public sealed class ManagerHeartbeats(
                 _seen.Clear();
             }
             (_lookedAt, _lookedWithout) = (began, without);
-            foreach (var manager in found)
+            foreach (var manager in _latest.Date(found, isComplete: without is null))
             {
                 var isKnown = _seen.TryGetValue(manager.Name, out var before) && before.Record is not null;
                 if (isKnown && before!.Record!.Beat == manager.Beat)
