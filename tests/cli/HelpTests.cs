@@ -67,6 +67,25 @@ public sealed class HelpTests
     }
 
     [Theory]
+    [InlineData("shop-bd2:3306", " Did you mean 'shop-db2:3306'?")]
+    [InlineData("shop-db2:3307", " Did you mean 'shop-db2:3306'?")]
+    [InlineData("elsewhere:3306", "")]
+    public async Task A_mistyped_server_gets_a_suggestion(string address, string advice)
+    {
+        var error = $"Cannot read instance: {address}: it is not known. Discover it first.";
+        await using var api = await FakeApi.StartAsync(
+            $"/api/end-downtime/{address.Replace(':', '/')}",
+            $$"""{"Code":"ERROR","Message":"{{error}}"}""",
+            500
+        );
+        api.Add("/api/v2/instances", $"[{Samples.Instance("shop-db2", "replica")}]");
+
+        var run = await CliRun.AskAsync(api.Address, "downtime", "end", address);
+
+        Assert.Equal((ExitCodes.NotFound, $"{error}{advice}\n"), (run.ExitCode, run.Error));
+    }
+
+    [Theory]
     [InlineData("postgreSql", "db2/5432")]
     [InlineData("mariaDb", "db2/3306")]
     public async Task Only_a_PostgreSQL_host_gets_its_known_port(string flavor, string address)

@@ -78,6 +78,11 @@ internal static class ClientCommand
                 {
                     throw await UnknownCluster.ExplainAsync(one, name, cancellationToken);
                 }
+                catch (CliException exception) when (UnknownServer.FindAddress(exception) is { } address)
+                {
+                    var suggestion = await UnknownServer.SuggestAsync(one, address, cancellationToken);
+                    throw new CliException(exception.ExitCode, $"{exception.Message} {suggestion}".TrimEnd());
+                }
             }
         );
     }

@@ -23,7 +23,11 @@ internal static class UnknownCluster
         // An operation finds its cluster by the server's address.
         if (name.Contains(':'))
         {
-            return new(ExitCodes.NotFound, $"No server is known at {name}. 'ham4db topology' lists them.");
+            var server = await UnknownServer.SuggestAsync(run, name, cancellationToken);
+            return new(
+                ExitCodes.NotFound,
+                $"No server is known at {name}. {server ?? "'ham4db topology' lists them."}"
+            );
         }
 
         var clusters = await run.ReadOptionalAsync<ClusterModel>("clusters", cancellationToken);
