@@ -102,6 +102,7 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
             ServesDataFolder = instance.Setup?.ServesDataFolder,
             StartsReadOnly = instance.Setup is { HasStartsReadOnly: true } setup ? setup.StartsReadOnly : null,
             StartsAcknowledging = instance.Setup is { StartsAcknowledging: true },
+            KeepsDeadConnections = instance.Setup is { KeepsDeadConnections: true },
             CanDemote = instance.CanDemote,
             Accounts = instance is { Engine: Engine.Opengauss, Setup.PrivilegedAccounts: var privileged }
                 ? new([.. privileged.Select(name => AgentFailures.Clean(name))])

@@ -25,8 +25,18 @@ public sealed class SettingsTests(Supplies supplies)
         await RefuseAsync(lab, "max_conections=7", "max_conections");
         await shop.RunAsync("m1", $"ham4db set shop {online}=7 --dry-run");
         await AssertEverywhereAsync(shop, lab, online, original);
+        var memory = lab.IsPostgreSql ? "work_mem=8MB" : "tmp_table_size=32M";
+        Assert.StartsWith(
+            lab.IsPostgreSql ? "work_mem: 4MB -> 8MB" : "tmp_table_size: 16M -> 32M",
+            await shop.RunAsync("m1", $"ham4db set shop {memory} --dry-run"),
+            StringComparison.Ordinal
+        );
 
-        await shop.SurviveAsync("restarts", () => shop.RunAsync("m1", $"ham4db set shop {online}=7 {offline}=222"));
+        await shop.SurviveAsync("restarts", async () =>
+        {
+            await shop.RunAsync("m1", $"ham4db set shop {online}=7 {offline}=222");
+            await lab.RunAsync("m1", "ham4db status shop | grep '^  Protected.'");
+        });
         await AssertEverywhereAsync(shop, lab, offline, "222");
         await shop.SurviveAsync("rollback", () =>
             RefuseAsync(

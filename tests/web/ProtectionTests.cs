@@ -50,7 +50,7 @@ public sealed class ProtectionTests(Chromium chromium)
         await visit.Button("Not protected").ClickAsync();
         var noAgent = visit.Page.Locator("[data-lack=no-agent]");
         await Assertions.Expect(noAgent).ToContainTextAsync($"{members[2].Key}");
-        await Assertions.Expect(noAgent).ToContainTextAsync("Install and start ham4db-agent");
+        await Assertions.Expect(noAgent).ToContainTextAsync("Start ham4db-agent on its host");
         await Assertions
             .Expect(visit.Page.Locator("[data-lack=privileged-accounts]"))
             .ToContainTextAsync("<b>shop</b>");

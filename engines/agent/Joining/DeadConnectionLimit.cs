@@ -13,11 +13,15 @@ internal static class DeadConnectionLimit
     private const string Current = "/proc/sys/net/ipv4/tcp_retries2";
     private const int Retries = 6;
 
+    /// <summary>Whether the host keeps such connections for longer; false if it does not tell.</summary>
+    public static async Task<bool> IsTooHighAsync() =>
+        await SystemSetup.ReadAsync(Current) is { } current
+        && int.Parse(current, CultureInfo.InvariantCulture) > Retries;
+
     /// <summary>Keeps a limit that is already lower.</summary>
     public static async Task LowerAsync()
     {
-        var current = await SystemSetup.ReadAsync(Current);
-        if (current is null || int.Parse(current, CultureInfo.InvariantCulture) <= Retries)
+        if (!await IsTooHighAsync())
         {
             return;
         }

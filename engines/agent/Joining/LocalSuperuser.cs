@@ -13,6 +13,9 @@ namespace Ham4Db.Agent.Joining;
 internal sealed record PostgreSqlSetting(string Value, bool NeedsRestart, string Default, string File)
 {
     public bool IsFromCommandLine { get; init; }
+
+    /// <summary>The value with its unit, as SHOW prints it; empty for a setting without a unit.</summary>
+    public string WithUnit { get; init; } = "";
 }
 
 /// <summary>Runs statements on the local PostgreSQL server as its superuser, which is the agent's account.</summary>
@@ -27,14 +30,15 @@ internal sealed class LocalSuperuser(AgentOptions options, DatabasePrograms prog
     public async Task<Dictionary<string, PostgreSqlSetting>> ReadSettingsAsync()
     {
         var rows = await QueryAsync(
-            @"SELECT name, context = 'postmaster', translate(boot_val, '|', ' '), sourcefile, source, translate(setting, E'\n', ' ') FROM pg_settings"
+            @"SELECT name, context = 'postmaster', translate(boot_val, '|', ' '), sourcefile, source, CASE WHEN unit <> '' THEN current_setting(name) END, translate(setting, E'\n', ' ') FROM pg_settings"
         );
-        return rows.Select(row => row.Split('|', 6))
+        return rows.Select(row => row.Split('|', 7))
             .ToDictionary(
                 row => row[0],
-                row => new PostgreSqlSetting(row[5], NeedsRestart: row[1] == "t", Default: row[2], File: row[3])
+                row => new PostgreSqlSetting(row[6], NeedsRestart: row[1] == "t", Default: row[2], File: row[3])
                 {
                     IsFromCommandLine = row[4] == "command line",
+                    WithUnit = row[5],
                 },
                 StringComparer.OrdinalIgnoreCase
             );

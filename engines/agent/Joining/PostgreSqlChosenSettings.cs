@@ -54,7 +54,7 @@ internal sealed class PostgreSqlChosenSettings(HostFiles files, PostgreSqlServer
                 new SettingPreview
                 {
                     Name = name,
-                    Running = now?.Value ?? "",
+                    Running = now is { WithUnit.Length: > 0 } ? now.WithUnit : now?.Value ?? "",
                     NeedsRestart = needsRestart,
                     LowersStandbyLimit = needsRestart && TrialStart.Limits.Contains(name) && IsLower(next, now!.Value),
                 }

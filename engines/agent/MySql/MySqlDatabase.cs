@@ -2,6 +2,7 @@ using System.Globalization;
 using Grpc.Core;
 using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Instances;
+using Ham4Db.Agent.Joining;
 using Ham4Db.Agent.Protocol;
 using MySqlConnector;
 using Action = Ham4Db.Agent.Protocol.Action;
@@ -59,6 +60,7 @@ internal sealed class MySqlDatabase(AgentOptions options, MySqlServer server, Fi
                 ServesDataFolder = pid > 0 && pid == DataLock.FindHolder(variables["datadir"]).Pid,
                 StartsReadOnly = StartsReadOnly(pid),
                 StartsAcknowledging = StartOptions.Acknowledge(configured),
+                KeepsDeadConnections = options.Database.MySql.IsMariaDb && await DeadConnectionLimit.IsTooHighAsync(),
                 Account = server.User,
             };
         }

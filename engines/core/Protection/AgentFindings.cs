@@ -27,6 +27,9 @@ public sealed record AgentFindings
     /// <summary>They make it acknowledge the commits of its source.</summary>
     public bool StartsAcknowledging { get; init; }
 
+    /// <summary>The host of a MariaDB server keeps a connection for many minutes after its peer has vanished.</summary>
+    public bool KeepsDeadConnections { get; init; }
+
     /// <summary>The agent can make a replaced PostgreSQL primary start as a standby.</summary>
     public bool CanDemote { get; init; }
 

@@ -29,15 +29,16 @@ internal static class AgentLacks
             && (server.StartedAt - agent.StartedAt)?.Duration() <= StartSpread;
     }
 
+    // The agent of a host that is down may well be installed.
+    private static string AdviseOnAgent(ClusterMember server) =>
+        server.IsLastCheckValid
+            ? "Start ham4db-agent on its host. If it has none, install it with the server's address as AdvertisedAddress."
+            : "Start its host, and ham4db-agent there.";
+
     private static ProtectionLack? Find(ClusterMember server, ServerSetup? setup) =>
         setup switch
         {
-            null => new(
-                LackCode.NoAgent,
-                "The server has no live agent.",
-                "Install and start ham4db-agent on its host, with the server's address as AdvertisedAddress.",
-                [server.Key]
-            ),
+            null => new(LackCode.NoAgent, "The server has no live agent.", AdviseOnAgent(server), [server.Key]),
             { Agent: null } => new(
                 LackCode.AgentUnanswered,
                 "The agent has not answered the manager's call.",

@@ -128,7 +128,9 @@ internal static class RollingRestartCommand
             cancellationToken
         );
         await run.ShowAsync(last, _ => { });
-        ShowEnd(run, target.Label, last.Read<RestartModel>());
+        EnsureSuccess(target.Label, last.Read<RestartModel>());
+        await ProtectionReturn.WaitAsync(run, target.Id, cancellationToken);
+        run.Print($"Every server of {target.Label} was restarted.");
     }
 
     private static WorkProgress ProgressOf(RestartModel restart) =>
@@ -138,15 +140,13 @@ internal static class RollingRestartCommand
             ListSteps(restart).Take(restart.Completed + 1)
         );
 
-    private static void ShowEnd(CommandRun run, string label, RestartModel restart)
+    private static void EnsureSuccess(string label, RestartModel restart)
     {
         if (restart.State != "succeeded")
         {
             var outcome = restart.State == "failed" ? $"failed. {restart.Message}" : "was canceled.";
             throw new CliException(ExitCodes.Failed, $"The rolling restart of {label} {outcome}");
         }
-
-        run.Print($"Every server of {label} was restarted.");
     }
 
     private static IEnumerable<string> ListSteps(RestartModel restart) =>

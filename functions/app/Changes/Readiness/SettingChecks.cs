@@ -31,7 +31,13 @@ public sealed class SettingChecks(EngineRegistry engines, AccessRuleChecks acces
                 lines.AddRange(SettingDifferences.Compare(primary!.Key, present, member.Key, settings));
             }
 
-            var inFiles = setups.FirstOrDefault(setup => setup.Key == member.Key)?.Agent?.PendingRestart ?? "";
+            var agent = setups.FirstOrDefault(setup => setup.Key == member.Key)?.Agent;
+            if (member.IsUnderElections && agent is { KeepsDeadConnections: true })
+            {
+                lines.Add(DeadConnections(member.Key));
+            }
+
+            var inFiles = agent?.PendingRestart ?? "";
             string[] pending =
             [
                 .. settings?.PendingRestart ?? [],
@@ -44,6 +50,15 @@ public sealed class SettingChecks(EngineRegistry engines, AccessRuleChecks acces
         }
         return lines;
     }
+
+    private static CheckLine DeadConnections(InstanceKey key) =>
+        new(
+            CheckTopic.Settings,
+            CheckStatus.Warn,
+            $"As the primary, {key} can hang for 15 minutes after all its replicas have lost power.",
+            "Set net.ipv4.tcp_retries2 = 6 on its host.",
+            key
+        );
 
     private async Task<ServerSettings?> ReadAsync(InstanceKey key, CancellationToken cancellationToken)
     {

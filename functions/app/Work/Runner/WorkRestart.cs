@@ -21,8 +21,7 @@ internal sealed class WorkRestart(RestartRequests requests, FleetStore store)
         switch (await store.Restarts.FindAsync(clusterId, cancellationToken))
         {
             case { State: RestartState.Running } running:
-                var step = running.Steps[running.Completed];
-                return $"{step.Action} {step.Instance}. {running.Message}".TrimEnd();
+                return $"{running.Steps[running.Completed].Describe()} {running.Message}".TrimEnd();
             case { } ended when ended.Uid == uid:
                 return ended.State == RestartState.Succeeded
                     ? null

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Ham4Db.Agents;
 
 namespace Ham4Db.Functions.Work;
@@ -57,7 +58,7 @@ internal sealed record SettingsEdit(
             .. Set.Select(setting =>
                 present.Values.GetValueOrDefault(setting.Key) == setting.Value
                     ? $"{setting.Key}: {Show(setting.Value)} is chosen already"
-                    : $"{setting.Key}: {Show(Before(setting.Key))} -> {Show(setting.Value)}"
+                    : $"{setting.Key}: {Show(InUnitsOf(setting.Value, Before(setting.Key)))} -> {Show(setting.Value)}"
             ),
             .. Unset.Select(name =>
                 present.Values.ContainsKey(name)
@@ -72,6 +73,22 @@ internal sealed record SettingsEdit(
         string Before(string name) => present.Values.GetValueOrDefault(name) ?? running.GetValueOrDefault(name, "");
 
         static string Show(string value) => value.Length > 0 ? value : "''";
+    }
+
+    // MySQL and MariaDB report bytes, and users write 8G.
+    private static string InUnitsOf(string wanted, string value)
+    {
+        if (
+            wanted is not [.., >= '0' and <= '9', 'K' or 'M' or 'G' or 'k' or 'm' or 'g']
+            || !long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes)
+            || bytes == 0
+        )
+        {
+            return value;
+        }
+
+        var steps = Math.Min((int)long.TrailingZeroCount(bytes) / 10, 3);
+        return steps == 0 ? value : $"{bytes >> (10 * steps)}{"KMG"[steps - 1]}";
     }
 
     private static string NameOf(string? name) => (name ?? "").Trim().Replace('-', '_').ToLowerInvariant();

@@ -37,9 +37,15 @@ internal sealed class ResumeFrom(
         }
 
         var started = await run.PostAsync(path, body, $"Making {source} the primary", cancellationToken);
-        await SetupChange.ReportAsync(run, name, started, follows: true, cancellationToken);
+
+        // The request itself has taken the first steps of the plan.
+        var steps = started.Read<SetupView>().Steps;
+        var taken = plan.Steps.TakeWhile(step => !steps.Contains(step)).ToList();
+        run.Print(taken.Select((step, index) => $"[{index + 1}/{taken.Count + steps.Count}] {step}"));
+        await SetupChange.ReportAsync(run, name, started, follows: true, taken.Count, cancellationToken);
         var hosts = await HostCommands.TryListAsync(run, cancellationToken);
         var state = hosts.Count(host => host.Cluster == name && host.Kind == "database") > 2 ? "protected" : "ready";
+        run.Print("Each server that got a copy keeps its old data, until you delete it with 'ham4db exports'.");
         run.Print($"{name} is resumed from {source}, and is {state}.");
     }
 

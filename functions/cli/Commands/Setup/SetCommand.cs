@@ -47,7 +47,7 @@ internal static class SetCommand
                 await (
                     body is { Set.Count: 0, Unset: [], AddRules: [], RemoveRules: [] }
                         ? ListAsync(run, path, cancellationToken)
-                        : ChangeAsync(run, path, body, run.Parsed.GetValue(dryRun), cancellationToken)
+                        : ChangeAsync(run, name, path, body, run.Parsed.GetValue(dryRun), cancellationToken)
                 );
             }
         );
@@ -97,6 +97,7 @@ internal static class SetCommand
 
     private static async Task ChangeAsync(
         CommandRun run,
+        string cluster,
         string path,
         ServerSettingsBody body,
         bool isDryRun,
@@ -132,6 +133,7 @@ internal static class SetCommand
             throw new CliException(ExitCodes.Failed, view.Message);
         }
 
+        await (isDryRun ? Task.CompletedTask : ProtectionReturn.WaitAsync(run, cluster, cancellationToken));
         run.Print(isDryRun && view.Steps.Count > 0 ? [] : ["Every server has these settings."]);
     }
 

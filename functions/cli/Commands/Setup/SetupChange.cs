@@ -60,16 +60,18 @@ internal sealed class SetupChange(
             "Checking the hosts and their ports",
             cancellationToken
         );
-        return await ReportAsync(run, name, answer, follows: !isDryRun && waits, cancellationToken);
+        return await ReportAsync(run, name, answer, follows: !isDryRun && waits, earlierSteps: 0, cancellationToken);
     }
 
     /// <summary>Prints a change that was planned or started, and follows it to its end if asked to.</summary>
+    /// <remarks>The numbers of its steps begin after <paramref name="earlierSteps"/>, which the command has printed.</remarks>
     /// <exception cref="CliException">It was refused, or has failed.</exception>
     public static async Task<SetupView> ReportAsync(
         CommandRun run,
         string name,
         ApiAnswer answer,
         bool follows,
+        int earlierSteps,
         CancellationToken cancellationToken
     )
     {
@@ -82,7 +84,11 @@ internal sealed class SetupChange(
                 SkippedSteps = view.Completed,
                 RemarkDelay = RemarkDelay,
             };
-            answer = await follower.FollowAsync<SetupView>(answer, ProgressOf, cancellationToken);
+            answer = await follower.FollowAsync<SetupView>(
+                answer,
+                now => ProgressOf(now, earlierSteps),
+                cancellationToken
+            );
             view = answer.Read<SetupView>();
         }
 
@@ -104,10 +110,11 @@ internal sealed class SetupChange(
         return view;
     }
 
-    private static WorkProgress ProgressOf(SetupView view) =>
+    private static WorkProgress ProgressOf(SetupView view, int earlierSteps) =>
         new(
             view.State == SetupState.Running,
             view.Message.Length > 0 ? $"  {view.Message}" : "",
-            view.Steps.Take(view.Completed + 1).Select((step, index) => $"[{index + 1}/{view.Steps.Count}] {step}")
+            view.Steps.Take(view.Completed + 1)
+                .Select((step, index) => $"[{earlierSteps + index + 1}/{earlierSteps + view.Steps.Count}] {step}")
         );
 }

@@ -10,4 +10,18 @@ public sealed record RestartStep(RestartAction Action, InstanceKey Instance)
 
     /// <summary>The host reboots after that command.</summary>
     public bool Reboots { get; init; }
+
+    /// <summary>What it does, as a sentence.</summary>
+    public string Describe() =>
+        Action switch
+        {
+            RestartAction.Check => "Wait until the cluster is healthy.",
+            RestartAction.Stop => $"Stop {Instance}.",
+            RestartAction.Hook when Reboots => $"Update and reboot the host of {Instance}.",
+            RestartAction.Hook when Updates => $"Update the host of {Instance}.",
+            RestartAction.Hook => $"Run the hooks for {Instance}.",
+            RestartAction.Start => $"Start {Instance}.",
+            RestartAction.Resume => $"Wait until {Instance} replicates.",
+            _ => $"Switch over from {Instance} to a replica.",
+        };
 }
