@@ -59,6 +59,9 @@ public sealed class RestoredPrimaryTests
         var servers = lab.Servers.Cast<PostgreSqlNode>().ToList();
         var backups = await Task.WhenAll(servers.Select(server => DataCopy.TakeAsync(server, Token)));
         await SwitchAsync(lab, 1);
+
+        // Until then, its agent would start the former primary in the middle of the restore.
+        await lab.Cluster.WaitAsync("the former primary's rejoin", async () => await lab.ReadSourceAsync(0) == 1);
         await lab.Writer.StopAsync();
         await Task.WhenAll(servers.Select(server => server.StopAsync(Token)));
         Array.ForEach(backups, backup => backup.Restore());
