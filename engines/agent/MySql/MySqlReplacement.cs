@@ -70,8 +70,8 @@ internal sealed class MySqlReplacement(
         DurableFile.SyncFileSystem(folder);
     }
 
-    public ExportResult Export(RebuildTerms terms, string folder, CancellationToken cancellationToken) =>
-        new BinlogExport(new(terms.SharedGtids), folder).Write(layout.BinaryLogs, cancellationToken);
+    public Task<ExportResult> ExportAsync(RebuildTerms terms, string folder, CancellationToken cancellationToken) =>
+        Task.FromResult(new BinlogExport(new(terms.SharedGtids), folder).Write(layout.BinaryLogs, cancellationToken));
 
     public async Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)
     {

@@ -17,18 +17,18 @@ internal sealed class OpenGaussReplacement(DatabaseOptions options, IDatabase da
     public Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>
         Task.CompletedTask;
 
-    public ExportResult Export(RebuildTerms terms, string folder, CancellationToken cancellationToken)
+    public Task<ExportResult> ExportAsync(RebuildTerms terms, string folder, CancellationToken cancellationToken)
     {
         var fork = voter.Stored?.State.FindSharedEnd()?.Offset;
         var wal = Path.Combine(options.DataFolder, "pg_xlog");
         if (fork != long.MaxValue)
         {
-            return WalExport.Write(wal, (ulong)(fork ?? 0), folder, cancellationToken);
+            return Task.FromResult(WalExport.Write(wal, (ulong)(fork ?? 0), folder, cancellationToken));
         }
 
         // The primary has that whole term. The server may still have written on its own, where no commit could succeed.
         WalExport.Write(wal, fork: 0, folder, cancellationToken);
-        return new() { Complete = true };
+        return Task.FromResult(new ExportResult { Complete = true });
     }
 
     public Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)

@@ -25,8 +25,29 @@ internal sealed class PostgreSqlLog(DatabaseOptions options, DatabasePrograms pr
                 "The instance is running and could write more WAL. Stop it before reading its WAL."
             );
         }
-        var part = await DumpAsync(timeline, from, cancellationToken);
+        var part = await DumpOwnTimelinesAsync(timeline, from, cancellationToken);
         part.FoundDown = fence is { StoppedPrimary: false };
+        return part;
+    }
+
+    /// <summary>Counts the commits after a position, for a report. The server may run, as a standby without a source.</summary>
+    /// <returns>Null if the WAL cannot be read to its end.</returns>
+    public async Task<long?> CountCommitsAsync(uint timeline, ulong from, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var part = await DumpOwnTimelinesAsync(timeline, from, cancellationToken);
+            return part.Whole ? (long)part.Commits : null;
+        }
+        catch (Exception exception) when (exception is ActionFailedException or IOException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<LogPart> DumpOwnTimelinesAsync(uint timeline, ulong from, CancellationToken cancellationToken)
+    {
+        var part = await DumpAsync(timeline, from, cancellationToken);
 
         // A primary that fails right after its promotion is on a timeline that no manager has seen.
         foreach (var (later, start) in FindTimelinesAfter(timeline))

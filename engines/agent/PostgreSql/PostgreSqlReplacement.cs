@@ -65,8 +65,23 @@ internal sealed class PostgreSqlReplacement(
         await _backup.StageAsync(StandbySettings.WithoutSecrets(connection), facts, progress, cancellationToken);
     }
 
-    public ExportResult Export(RebuildTerms terms, string folder, CancellationToken cancellationToken) =>
-        WalExport.Write(Path.Combine(programs.DataFolder, "pg_wal"), terms.Fork, folder, cancellationToken);
+    public async Task<ExportResult> ExportAsync(RebuildTerms terms, string folder, CancellationToken cancellationToken)
+    {
+        var result = WalExport.Write(Path.Combine(programs.DataFolder, "pg_wal"), terms.Fork, folder, cancellationToken);
+        if (!result.Complete || terms.ForkTimeline == 0)
+        {
+            return result;
+        }
+
+        // WAL without a commit is saved too, and is then reported as a log.
+        var log = new PostgreSqlLog(options.Database, programs);
+        if (await log.CountCommitsAsync(terms.ForkTimeline, terms.Fork, cancellationToken) is > 0 and var commits)
+        {
+            result.Transactions = commits;
+        }
+
+        return result;
+    }
 
     /// <summary>If the server does not start on the copy, it gets its old data back.</summary>
     public async Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken)

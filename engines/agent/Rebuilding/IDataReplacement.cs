@@ -15,7 +15,7 @@ internal interface IDataReplacement
     Task CopyAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken);
 
     /// <summary>Writes the part of the log that the primary lacks to an empty directory.</summary>
-    ExportResult Export(RebuildTerms terms, string folder, CancellationToken cancellationToken);
+    Task<ExportResult> ExportAsync(RebuildTerms terms, string folder, CancellationToken cancellationToken);
 
     /// <summary>Sets the data aside and starts the server on the copy.</summary>
     Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken);

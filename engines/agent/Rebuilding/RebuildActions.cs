@@ -108,7 +108,7 @@ internal sealed class RebuildActions(
         Folders.CreatePrivate(partial);
         try
         {
-            var result = data.Export(request.Rebuild, partial, cancellationToken);
+            var result = await data.ExportAsync(request.Rebuild, partial, cancellationToken);
             if (Folders.Entries(partial).Length > 0)
             {
                 // An export is never overwritten.

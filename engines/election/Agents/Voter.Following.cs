@@ -51,6 +51,21 @@ public sealed partial class Voter
         }
     }
 
+    // The seal undoes a start between two terms. The start must still cancel the stop before it, as at the end of a move.
+    private async Task NoteStartAsync(ServerLook look)
+    {
+        if (look is not { Role: ServerRole.Following, Route: { } started })
+        {
+            return;
+        }
+
+        var route = _state.Route with { Receives = _state.Route.Receives || started.Receives, Applies = _state.Route.Applies || started.Applies };
+        if (route != _state.Route)
+        {
+            await SaveAsync(_state with { Route = route });
+        }
+    }
+
     private async Task<bool> MustRelinkAsync(TermRecord record, ServerLook look)
     {
         if (record.Rules.Find(name) is null)

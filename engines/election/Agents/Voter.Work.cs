@@ -68,6 +68,10 @@ public sealed partial class Voter
             {
                 await SaveAsync(_state.Stopping());
             }
+            else
+            {
+                await NoteStartAsync(look);
+            }
         }
 
         _mustSeal = true;

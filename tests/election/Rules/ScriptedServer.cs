@@ -13,8 +13,14 @@ internal sealed class ScriptedServer(ServerRole role, Position log) : IMemberSer
 
     public string? Retention { get; init; }
 
+    /// <summary>The route of its latest link.</summary>
+    public ReplicaRoute? Route { get; private set; }
+
+    /// <summary>Starts replication behind the agent's back.</summary>
+    public void Start(ReplicaRoute route) => (_role, Route) = (ServerRole.Following, route);
+
     public Task<ServerLook> LookAsync(VoterState state) =>
-        Task.FromResult(new ServerLook(_role, log) { Backlog = Backlog, Retention = Retention });
+        Task.FromResult(new ServerLook(_role, log) { Backlog = Backlog, Retention = Retention, Route = Route });
 
     public Task EnrollAsync(VoterState state) => Task.CompletedTask;
 
@@ -36,7 +42,11 @@ internal sealed class ScriptedServer(ServerRole role, Position log) : IMemberSer
 
     public Task<SourceLook?> AskSourceAsync(TermRecord record) => Task.FromResult(Source);
 
-    public Task FollowAsync(TermRecord record, ReplicaRoute route) => ChangeAsync("follow", ServerRole.Following);
+    public Task FollowAsync(TermRecord record, ReplicaRoute route)
+    {
+        Route = route;
+        return ChangeAsync("follow", ServerRole.Following);
+    }
 
     public Task RebuildAsync(TermRecord record, CancellationToken cancellationToken) => ChangeAsync("rebuild", _role);
 

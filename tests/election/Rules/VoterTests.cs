@@ -98,6 +98,21 @@ public sealed class VoterTests
         Assert.Equal(follows, server.Changes.Contains("follow"));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_start_between_two_terms_cancels_an_earlier_stop(bool startsApplier)
+    {
+        var server = new ScriptedServer(ServerRole.Inert, Base) { Source = new(new(2, 20), CanBeFollowed: true, IsOpen: true) };
+        var stopped = new ReplicaRoute(Source: null, Receives: false, Applies: false);
+        using var voter = VoterOf(Assigned with { Records = [Record(term: 2, "db1")], Route = stopped }, server);
+        await voter.LookAsync();
+
+        server.Start(ReplicaRoute.Direct with { Applies = startsApplier });
+        await voter.WorkAsync();
+
+        Assert.Equal(["seal", "seal", "follow"], server.Changes);
+        Assert.Equal(ReplicaRoute.Direct with { Applies = startsApplier }, server.Route);
+    }
+
     [Theory, InlineData(10, true), InlineData(9, false)]
     public async Task A_donor_gives_only_the_base(long offset, bool donates)
     {

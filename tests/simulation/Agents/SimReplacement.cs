@@ -31,7 +31,7 @@ internal sealed class SimReplacement(SimDatabase database, DataCopy copy, VoterF
         }
     }
 
-    public ExportResult Export(RebuildTerms terms, string folder, CancellationToken cancellationToken)
+    public Task<ExportResult> ExportAsync(RebuildTerms terms, string folder, CancellationToken cancellationToken)
     {
         if (database.Server.Host.IsDiskFull)
         {
@@ -41,7 +41,7 @@ internal sealed class SimReplacement(SimDatabase database, DataCopy copy, VoterF
         // As with the real agent, only a term's history proves an export of openGauss complete.
         var isComplete = database is not OpenGaussDatabase || voter.Stored?.State.FindSharedEnd() is not null;
         database.Server.World.SavedRows.UnionWith(isComplete ? database.Server.StoredRows : []);
-        return new() { Complete = isComplete };
+        return Task.FromResult(new ExportResult { Complete = isComplete });
     }
 
     public Task InstallAsync(ActRequest request, IActionProgress progress, CancellationToken cancellationToken) =>

@@ -117,7 +117,7 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
             Action = Agent.Protocol.Action.Export,
             Rebuild = isMySql
                 ? new() { SharedGtids = SharedGtids(primary, demotion, follows) }
-                : new() { Fork = Fork(member.Snapshot, primary, demotion) },
+                : WalTerms(member.Snapshot, primary, demotion),
         };
         request.Rebuild.DeleteOldData = replacement == Replacement.Forced;
         var operation = await agents.RunAsync(key, request, cancellationToken);
@@ -170,14 +170,15 @@ public sealed class LostTransactions(RebuildAgents agents, TopologyReader reader
         return string.Join(',', sets);
     }
 
-    private static ulong Fork(InstanceSnapshot server, InstanceSnapshot primary, DemotedInstance? demotion)
+    private static RebuildTerms WalTerms(InstanceSnapshot server, InstanceSnapshot primary, DemotedInstance? demotion)
     {
         var own = WalSet.Parse(server.ExecutedGtidSet);
         var theirs = WalSet.Parse(primary.ExecutedGtidSet);
         // A server that came back with an older state wrote its own WAL before the timelines part.
         var errant = WalSet.Parse(demotion?.ErrantGtidSet ?? "");
         var wroteEarlier = !errant.Subtract(theirs).Equals(errant);
-        return wroteEarlier || own.Timeline >= theirs.Timeline ? 0 : theirs.EndOf(own.Timeline) ?? 0;
+        var fork = wroteEarlier || own.Timeline >= theirs.Timeline ? 0 : theirs.EndOf(own.Timeline) ?? 0;
+        return new() { Fork = fork, ForkTimeline = own.Timeline };
     }
 
     private static string Describe(InstanceKey key, ExportResult result)
