@@ -91,7 +91,7 @@ choose_suites() {
     rest) results=artifacts/tests/rest ;;
     all)
       export HAM4DB_ALL_TESTS=1
-      limit=14400
+      limit=43200 # The tests on hosts run one at a time, for five hours or more.
       # A part of a suite must not count as the suite.
       [ -n "$only" ] || results=artifacts/tests/all
       ;;

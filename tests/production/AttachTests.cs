@@ -19,8 +19,10 @@ public sealed class AttachTests(Supplies supplies)
 
         await shop.SurviveAsync("clone", async () =>
         {
+            var directory = await IdentifyDirectoryAsync(lab, "db2");
             await lab.CloneAsync("db2", "db4");
             await AttachAsync(lab, shop, host: "db4", name: "db4");
+            Assert.Equal(directory, await IdentifyDirectoryAsync(lab, "db2"));
             shop.Servers.Add("db4");
         });
 
@@ -52,13 +54,15 @@ public sealed class AttachTests(Supplies supplies)
     }
 
     // A copy would be another directory.
+    private static Task<string> IdentifyDirectoryAsync(Lab lab, string host) =>
+        lab.RunAsync(host, $"stat -c %i {(lab.IsPostgreSql ? "/var/lib/postgresql/*/main" : "/var/lib/mysql")}");
+
     private static async Task AttachAsync(Lab lab, Shop shop, string host, string name)
     {
-        var identify = $"stat -c %i {(lab.IsPostgreSql ? "/var/lib/postgresql/*/main" : "/var/lib/mysql")}";
-        var directory = await lab.RunAsync(host, identify);
+        var directory = await IdentifyDirectoryAsync(lab, host);
         await shop.FollowAsync("lost-hosts.md", ["clone"], text =>
             text == "db4" ? host : text.Replace("db4", name, StringComparison.Ordinal)
         );
-        Assert.Equal(directory, await lab.RunAsync(host, identify));
+        Assert.Equal(directory, await IdentifyDirectoryAsync(lab, host));
     }
 }

@@ -124,13 +124,13 @@ public sealed class MistakeTests(Supplies supplies)
 
     private static async Task ForgetTablespaceAsync(Lab lab, Shop shop)
     {
-        const string Create = "install -d -o postgres -m700 /srv/fast";
+        const string Create = "install -d -o postgres -m700 /opt/fast";
         await lab.RunAsync("db1", Create);
         await lab.RunAsync("db2", Create);
-        await lab.QueryAsync("db1", "CREATE TABLESPACE fast LOCATION '/srv/fast'");
+        await lab.QueryAsync("db1", "CREATE TABLESPACE fast LOCATION '/opt/fast'");
         await lab.UntilAsync("m1", "{ ham4db status shop || true; } | tr -s '\\n ' ' ' | grep 'ham4db start db3:5432'");
         var refusal = await lab.RefusedAsync("m1", "ham4db start db3:5432");
-        Assert.Contains("/srv/fast", refusal, StringComparison.Ordinal);
+        Assert.Contains("/opt/fast", refusal, StringComparison.Ordinal);
         await lab.RunAsync("db3", Create);
         await shop.RunAsync("m1", "ham4db start db3:5432");
     }

@@ -22,7 +22,7 @@ public sealed class SettingsTests(Supplies supplies)
 
         await RefuseAsync(lab, lab.IsPostgreSql ? "fsync=off" : "sync_binlog=0", "Protection depends");
         await RefuseAsync(lab, $"{online}=soon", "refuses the value");
-        await RefuseAsync(lab, "max_conections=7", "max_conections");
+        await RefuseAsync(lab, "max_conections=7", "Did you mean 'max_connections'?");
         await shop.RunAsync("m1", $"ham4db set shop {online}=7 --dry-run");
         await AssertEverywhereAsync(shop, lab, online, original);
         var memory = lab.IsPostgreSql ? "work_mem=8MB" : "tmp_table_size=32M";

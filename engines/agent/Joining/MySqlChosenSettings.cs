@@ -51,7 +51,9 @@ internal sealed partial class MySqlChosenSettings(MySqlHost host)
             var isKept = wanted.Values.TryGetValue(name, out var value);
             if (!running.TryGetValue(name, out var now) && isKept && !present.Values.ContainsKey(name))
             {
-                throw new ActionFailedException($"The server has no setting {name}.");
+                throw new ActionFailedException(
+                    $"The server has no setting {name}.{SettingNames.Suggest(name, running.Keys)}"
+                );
             }
 
             var differs =

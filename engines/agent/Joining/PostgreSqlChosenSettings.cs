@@ -43,7 +43,7 @@ internal sealed class PostgreSqlChosenSettings(HostFiles files, PostgreSqlServer
                     ?? server.Settings.ReadMain().GetValueOrDefault(name)
                     ?? now?.Default
                     ?? "";
-            var next = await server.TrySettingAsync(name, value);
+            var next = await TryAsync(name, value, running);
             if ((name, next) is ("sync_replication_slots", "on") && now?.Value != next)
             {
                 await EnsureOwnSlotAsync(running);
@@ -111,6 +111,20 @@ internal sealed class PostgreSqlChosenSettings(HostFiles files, PostgreSqlServer
         yield return value is null
             ? $"ALTER SYSTEM RESET {setting}"
             : $"ALTER SYSTEM SET {setting} = {string.Join(", ", elements!.Select(PostgreSqlServer.Quote))}";
+    }
+
+    // Only the server can refuse a name, because pg_settings omits those of extensions that are not loaded.
+    private async Task<string> TryAsync(string name, string value, Dictionary<string, PostgreSqlSetting> running)
+    {
+        try
+        {
+            return await server.TrySettingAsync(name, value);
+        }
+        catch (ActionFailedException refusal) when (!running.ContainsKey(name))
+        {
+            var suggestion = SettingNames.Suggest(name, running.Keys);
+            throw new ActionFailedException($"{refusal.Message.TrimEnd('.')}.{suggestion}", refusal);
+        }
     }
 
     // The server accepts the setting without one, and then only logs that it synchronizes nothing.

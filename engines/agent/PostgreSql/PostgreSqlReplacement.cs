@@ -67,7 +67,12 @@ internal sealed class PostgreSqlReplacement(
 
     public async Task<ExportResult> ExportAsync(RebuildTerms terms, string folder, CancellationToken cancellationToken)
     {
-        var result = WalExport.Write(Path.Combine(programs.DataFolder, "pg_wal"), terms.Fork, folder, cancellationToken);
+        var result = WalExport.Write(
+            Path.Combine(programs.DataFolder, "pg_wal"),
+            terms.Fork,
+            folder,
+            cancellationToken
+        );
         if (!result.Complete || terms.ForkTimeline == 0)
         {
             return result;

@@ -130,6 +130,11 @@ public sealed record ReplicationStatus
 
     /// <summary>Whether the receiver stopped because the source cannot send what follows the replica's position.</summary>
     public bool IsRefused() =>
-        Receiver == ReplicationThreadState.Stopped
-        && ReceiverErrorNumber is SourceCannotSend or SourceCannotSendOnMySql8;
+        Receiver == ReplicationThreadState.Stopped && IsRefusal(ReceiverErrorNumber, ReceiverError);
+
+    /// <summary>Whether a receiver's error says that the source lacks its last transaction, or has purged the next one.</summary>
+    /// <remarks>A source uses the same number to drop a replica whose clone has connected. That replica's data is fine.</remarks>
+    public static bool IsRefusal(long? errorNumber, string error) =>
+        errorNumber is SourceCannotSend or SourceCannotSendOnMySql8
+        && !error.Contains("same server_uuid/server_id", StringComparison.Ordinal);
 }

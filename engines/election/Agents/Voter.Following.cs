@@ -59,7 +59,11 @@ public sealed partial class Voter
             return;
         }
 
-        var route = _state.Route with { Receives = _state.Route.Receives || started.Receives, Applies = _state.Route.Applies || started.Applies };
+        var route = _state.Route with
+        {
+            Receives = _state.Route.Receives || started.Receives,
+            Applies = _state.Route.Applies || started.Applies,
+        };
         if (route != _state.Route)
         {
             await SaveAsync(_state with { Route = route });

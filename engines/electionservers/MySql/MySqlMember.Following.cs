@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Ham4Db.Core.Determinism;
 using Ham4Db.Core.Gtid;
+using Ham4Db.Core.Model;
 using MySqlConnector;
 
 namespace Ham4Db.ElectionServers.MySql;
@@ -10,10 +11,6 @@ namespace Ham4Db.ElectionServers.MySql;
 // This part links the server to another.
 public sealed partial class MySqlMember
 {
-    // The source lacks the replica's last transaction, or has purged the next one.
-    private const int RefusedPosition = 1236;
-    private const int RefusedPositionSinceMySql8 = 13114;
-
     // After a power failure, the server may be unable to load the channel's files.
     private static readonly int[] DamagedChannel = [1201, 1371, 1380, 1794, 1871, 1872];
 
@@ -86,9 +83,11 @@ public sealed partial class MySqlMember
     }
 
     private void NoteRefusal(Row? channel) =>
-        Current.RefusedAccount = channel?.Number("Last_IO_Errno") is RefusedPosition or RefusedPositionSinceMySql8
-            ? channel[$"{Words.Source}_User"]
-            : null;
+        Current.RefusedAccount =
+            channel is not null
+            && ReplicationStatus.IsRefusal(channel.Number("Last_IO_Errno"), channel["Last_IO_Error"])
+                ? channel[$"{Words.Source}_User"]
+                : null;
 
     private string AddressOf(Row channel) => $"{channel[$"{Words.Source}_Host"]}:{channel[$"{Words.Source}_Port"]}";
 

@@ -49,6 +49,16 @@ public sealed class RefusedReplicasTests
         Assert.Equal(isRefused, RefusedReplicas.IsRefused(fleet[3], oldestWal));
     }
 
+    [Fact]
+    public void A_replica_that_its_clone_has_displaced_keeps_its_data()
+    {
+        const string Error =
+            "Got fatal error 1236 from source when reading data from binary log: 'A replica with the same server_uuid/server_id as this replica has connected to the source";
+
+        Assert.NotEmpty(RefusedReplicas.FindSuspects(Refusing().Topology));
+        AssertNone(Refusing().Replication([2], channel => channel with { ReceiverError = Error }));
+    }
+
     private static void AssertNone(TestFleet fleet) => Assert.Empty(RefusedReplicas.FindSuspects(fleet.Topology));
 
     private static TestFleet Refusing() =>

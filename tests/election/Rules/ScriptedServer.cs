@@ -20,7 +20,14 @@ internal sealed class ScriptedServer(ServerRole role, Position log) : IMemberSer
     public void Start(ReplicaRoute route) => (_role, Route) = (ServerRole.Following, route);
 
     public Task<ServerLook> LookAsync(VoterState state) =>
-        Task.FromResult(new ServerLook(_role, log) { Backlog = Backlog, Retention = Retention, Route = Route });
+        Task.FromResult(
+            new ServerLook(_role, log)
+            {
+                Backlog = Backlog,
+                Retention = Retention,
+                Route = Route,
+            }
+        );
 
     public Task EnrollAsync(VoterState state) => Task.CompletedTask;
 

@@ -101,7 +101,10 @@ public sealed class VoterTests
     [Theory, InlineData(true), InlineData(false)]
     public async Task A_start_between_two_terms_cancels_an_earlier_stop(bool startsApplier)
     {
-        var server = new ScriptedServer(ServerRole.Inert, Base) { Source = new(new(2, 20), CanBeFollowed: true, IsOpen: true) };
+        var server = new ScriptedServer(ServerRole.Inert, Base)
+        {
+            Source = new(new(2, 20), CanBeFollowed: true, IsOpen: true),
+        };
         var stopped = new ReplicaRoute(Source: null, Receives: false, Applies: false);
         using var voter = VoterOf(Assigned with { Records = [Record(term: 2, "db1")], Route = stopped }, server);
         await voter.LookAsync();

@@ -6,9 +6,12 @@ using Ham4Db.Functions.Configuration;
 namespace Ham4Db.Functions.Work;
 
 /// <summary>Has the agents run their hosts' update commands in a rolling restart.</summary>
-internal sealed class HostUpdates(SetupAgents agents, Ham4DbOptions options)
+internal sealed class HostUpdates(SetupAgents agents, Ham4DbOptions options, TimeProvider time)
 {
     private const uint FirstRevision = 3;
+
+    // An agent is silent while its host reboots, or its own package is upgraded. Until then, its error would mislead.
+    private static readonly TimeSpan UsualSilence = TimeSpan.FromMinutes(3);
 
     /// <summary>Adds an update before each start of a plan.</summary>
     /// <exception cref="OperationException">A host could not run it.</exception>
@@ -16,10 +19,10 @@ internal sealed class HostUpdates(SetupAgents agents, Ham4DbOptions options)
     {
         foreach (var key in plan.Steps.Select(step => step.Instance).Distinct())
         {
-            var answer = await AskAsync(key, new() { Step = SetupStep.SetupCheckUpdate }, cancellationToken);
-            if (answer.Awaited.Length > 0)
+            var (awaited, _) = await AskAsync(key, new() { Step = SetupStep.SetupCheckUpdate }, cancellationToken);
+            if (awaited.Length > 0)
             {
-                throw OperationException.Refused(answer.Awaited);
+                throw OperationException.Refused(awaited);
             }
         }
 
@@ -33,8 +36,10 @@ internal sealed class HostUpdates(SetupAgents agents, Ham4DbOptions options)
 
     /// <summary>The host runs its command once for each restart, however often this is repeated.</summary>
     /// <exception cref="OperationException">The command has failed.</exception>
-    public Task RunAsync(RestartRun run) =>
-        run.RepeatAsync(async () =>
+    public Task RunAsync(RestartRun run)
+    {
+        var heardAt = time.GetTimestamp();
+        return run.RepeatAsync(async () =>
         {
             var request = new SetupRequest
             {
@@ -43,14 +48,22 @@ internal sealed class HostUpdates(SetupAgents agents, Ham4DbOptions options)
                 Reboots = run.Step.Reboots,
             };
             await run.EnsureInChargeAsync();
-            var answer = await AskAsync(run.Step.Instance, request, run.Cancellation);
-            return answer.Awaited.Length == 0
-                ? null
-                : $"{run.Step.Instance.Host}: {AgentFailures.Clean(answer.Awaited)}";
-        });
+            var (awaited, isSilent) = await AskAsync(run.Step.Instance, request, run.Cancellation);
+            heardAt = isSilent ? heardAt : time.GetTimestamp();
+            if (isSilent && time.GetElapsedTime(heardAt) < UsualSilence)
+            {
+                awaited = "The agent does not respond, which is usual during a reboot or an upgrade.";
+            }
 
-    // An agent is silent while its host reboots, or its own package is upgraded.
-    private async Task<SetupAnswer> AskAsync(InstanceKey key, SetupRequest request, CancellationToken cancellationToken)
+            return awaited.Length == 0 ? null : $"{run.Step.Instance.Host}: {AgentFailures.Clean(awaited)}";
+        });
+    }
+
+    private async Task<(string Awaited, bool IsSilent)> AskAsync(
+        InstanceKey key,
+        SetupRequest request,
+        CancellationToken cancellationToken
+    )
     {
         if (options.Stored.FindHost(key.Host) is not { RemovedAt: null } host || host.Port != key.Port)
         {
@@ -66,7 +79,7 @@ internal sealed class HostUpdates(SetupAgents agents, Ham4DbOptions options)
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {
-            return new() { Awaited = exception.Message };
+            return (exception.Message, IsSilent: true);
         }
 
         if (answer.Revision < FirstRevision)
@@ -78,6 +91,6 @@ internal sealed class HostUpdates(SetupAgents agents, Ham4DbOptions options)
 
         return answer.Problems is [var problem, ..]
             ? throw OperationException.Refused(SetupAgents.Describe(host, problem))
-            : answer;
+            : (answer.Awaited, IsSilent: false);
     }
 }

@@ -86,7 +86,7 @@ internal sealed class HostSteps(
                     attaches ? $"{key} was not attached: {failed.Error}" : $"The copy to {key} failed: {failed.Error}"
                 );
             case { } running:
-                return running.Progress.Length > 0 ? $"{running.Phase}: {running.Progress}" : $"{running.Phase}.";
+                return DescribeProgress(running);
         }
 
         var request = attaches ? await RequestAttachmentAsync(attempt) : await RequestCopyAsync(attempt);
@@ -108,7 +108,7 @@ internal sealed class HostSteps(
             attempt.Cancellation
         );
         return isOpen
-            ? $"{record.Phase}."
+            ? DescribeProgress(record)
             : throw SetupAttempt.NotYet($"A recovery is running, or another rebuild uses {key}.");
     }
 
@@ -140,6 +140,19 @@ internal sealed class HostSteps(
         {
             await instances.ForgetAsync(host.Key, attempt.Caller, attempt.Cancellation);
         }
+    }
+
+    private static string DescribeProgress(RebuildRecord rebuild)
+    {
+        var activity = rebuild.Phase switch
+        {
+            RebuildPhase.Copy => "Copying",
+            RebuildPhase.Export => "Saving the server's own transactions",
+            RebuildPhase.Install => "Restarting the server",
+            RebuildPhase.Attach => "Attaching the server",
+            _ => "Cleaning up",
+        };
+        return rebuild.Progress.Length > 0 ? $"{activity}: {rebuild.Progress}" : $"{activity}.";
     }
 
     // Waiting would not make diverged data fit, and would keep the operator from starting a copy.

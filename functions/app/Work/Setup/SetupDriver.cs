@@ -19,6 +19,9 @@ internal sealed class SetupDriver(
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
+    // The monitor's verdict can be this old.
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(30);
+
     public async Task<TimeSpan> AdvanceAsync(WorkStep<ManagedCluster> step)
     {
         var attempt = new SetupAttempt(step, await enrollment.ReadSharedAsync(step.Cancellation));
@@ -36,7 +39,7 @@ internal sealed class SetupDriver(
         catch (Exception exception)
             when (SetupAttempt.MayPass(exception) && time.GetUtcNow() - attempt.Cluster.Run.StepStartedAt < Patience)
         {
-            await attempt.SaveRunAsync(run => Touch(run, exception.Message));
+            await attempt.SaveRunAsync(run => Touch(run, DescribeWait(run, exception)));
             return Pause;
         }
         catch (Exception exception) when (step.IsFailedBy(exception))
@@ -99,6 +102,12 @@ internal sealed class SetupDriver(
         );
         return null;
     }
+
+    // At first, the verification finds what the earlier steps have just changed, and its remedies would mislead.
+    private string DescribeWait(SetupRun run, Exception obstacle) =>
+        run.Steps[run.Completed].Kind == SetupTaskKind.Verify && time.GetUtcNow() - run.StepStartedAt < Settling
+            ? "Waiting for the managers to confirm the changes."
+            : obstacle.Message;
 
     // The swap is stored together with the end of its step, because a second swap would undo it.
     private ManagedCluster Complete(ManagedCluster cluster)
