@@ -7,6 +7,7 @@ public sealed class MistakeTests(Supplies supplies)
 {
     private const string SynchronizedSlots =
         "SELECT slot_name FROM pg_replication_slots WHERE synced AND NOT temporary";
+    private const string StandbysSlots = "SELECT slot_name FROM pg_replication_slots WHERE slot_name ~ '^db'";
     private const string Receiver = """
         cat >/root/receiver.py <<'END'
         import http.server, json
@@ -114,12 +115,16 @@ public sealed class MistakeTests(Supplies supplies)
         await shop.StartWritingAsync();
 
         await shop.SurviveAsync("tablespace", () => ForgetTablespaceAsync(lab, shop));
-        await shop.SurviveAsync("RESET ALL", () => ResetSettingsAsync(lab, shop));
+        await shop.SurviveAsync("RESET ALL", () => ResetSettingsAsync(lab));
         await lab.QueryAsync("db1", "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC");
         await shop.SurviveAsync("slots", () => SynchronizeSlotsAsync(lab, shop));
         await shop.SurviveAsync("power failure", () => ProductionTests.FailPrimaryAsync(lab, shop, "off", "on"));
 
         await UntilSynchronizedAsync(lab, shop);
+        foreach (var standby in shop.Servers.Except([await shop.FindPrimaryAsync()]))
+        {
+            Assert.Empty(await lab.QueryAsync(standby, StandbysSlots));
+        }
     }
 
     private static async Task ForgetTablespaceAsync(Lab lab, Shop shop)
@@ -135,29 +140,22 @@ public sealed class MistakeTests(Supplies supplies)
         await shop.RunAsync("m1", "ham4db start db3:5432");
     }
 
-    private static async Task ResetSettingsAsync(Lab lab, Shop shop)
+    // The agent keeps its settings in a file of its own.
+    private static async Task ResetSettingsAsync(Lab lab)
     {
+        var standbys = await lab.ShowAsync("db1", "synchronous_standby_names");
+        Assert.NotEmpty(standbys);
         await lab.QueryAsync("db1", "ALTER SYSTEM RESET ALL; SELECT pg_reload_conf()");
         await lab.QueryAsync(
             "db1",
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'ham4db_manager_a'"
         );
-        await lab.UntilAsync("m1", "{ ham4db status shop || true; } | tr -s '\\n ' ' ' | grep -- '--acknowledgers 1'");
-        await shop.RunAsync("m1", "ham4db desired shop --acknowledgers 1");
+        Assert.Equal(standbys, await lab.ShowAsync("db1", "synchronous_standby_names"));
     }
 
-    // These are the steps of docs/maintenance.md.
     private static async Task SynchronizeSlotsAsync(Lab lab, Shop shop)
     {
-        const string Set = "ham4db set shop wal_level=logical hot_standby_feedback=on sync_replication_slots=on";
-        Assert.Contains("needs a primary_slot_name", await lab.RefusedAsync("m1", Set), StringComparison.Ordinal);
-        foreach (var standby in new[] { "db2", "db3" })
-        {
-            await lab.QueryAsync("db1", $"SELECT pg_create_physical_replication_slot('{standby}', true)");
-            await lab.QueryAsync(standby, $"ALTER SYSTEM SET primary_slot_name = '{standby}'; SELECT pg_reload_conf()");
-        }
-
-        await shop.RunAsync("m1", Set);
+        await shop.FollowAsync("maintenance.md", ["slots"]);
         await lab.QueryAsync(
             await shop.FindPrimaryAsync(),
             "SELECT pg_create_logical_replication_slot('reports', 'test_decoding', failover => true)"

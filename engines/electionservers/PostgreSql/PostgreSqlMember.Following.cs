@@ -33,6 +33,7 @@ public sealed partial class PostgreSqlMember
         {
             IsStopped = !route.Receives,
         };
+        await DropPrimarysSlotsAsync();
         var hasSlot = options.Slot.Length > 0 && await TryKeepSlotAsync(link);
         await ConfigureAsync(
             new()
@@ -115,6 +116,36 @@ public sealed partial class PostgreSqlMember
             await connection.DisposeAsync();
             throw;
         }
+    }
+
+    // A primary's slots would retain WAL forever on a standby, and a logical one blocks the synchronization of its namesake.
+    // The managers look after their own slots, and after those of backup tools, which they have marked.
+    private async Task DropPrimarysSlotsAsync()
+    {
+        const string Drop = """
+            WITH unused AS MATERIALIZED (
+              SELECT slot_name FROM pg_replication_slots slot
+              WHERE pg_is_in_recovery() AND NOT active AND to_jsonb(slot) ->> 'synced' IS DISTINCT FROM 'true'
+                AND NOT starts_with(slot_name, 'ham4db_')
+                AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = 'ham4db_kept_' || slot.slot_name))
+            SELECT pg_drop_replication_slot(slot_name)::text FROM unused
+            """;
+        if (!_notes.HasPrimarysSlots)
+        {
+            return;
+        }
+
+        try
+        {
+            await _session.ExecuteAsync(Drop);
+        }
+        catch (PostgresException e) when (e.SqlState != PostgresErrorCodes.ObjectInUse)
+        {
+            // Commits may be waiting for this standby, and the managers report slots that retain WAL. If a client has
+            // only taken its slot meanwhile, the agent's next step drops the others.
+        }
+
+        _notes.ForgetPrimarysSlots();
     }
 
     // Without its slot a standby still streams, and the managers report that.

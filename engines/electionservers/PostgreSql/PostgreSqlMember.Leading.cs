@@ -21,6 +21,7 @@ public sealed partial class PostgreSqlMember
         var state = await ReadStateAsync();
         var isOpen = state is { Leads: not null, IsOpen: true };
         _proof = null;
+        _notes.NotePrimarysSlots();
         await ConfigureAsync(LeadingSettings(record, isOpen));
 
         // A sender that has not reloaded yet would still count a standby of the last term.

@@ -30,6 +30,11 @@ public sealed class StartNotes(string folder, string dataFolder, StandbySignal? 
 
     private string FirstTerm => Path.Combine(folder, "first-term");
 
+    private string PrimarysSlots => Path.Combine(folder, "primarys-slots");
+
+    /// <summary>Whether the server has led a term, and has followed no other server since.</summary>
+    internal bool HasPrimarysSlots => File.Exists(PrimarysSlots);
+
     internal bool IsResuming => File.Exists(Resuming);
 
     internal bool IsForked => File.Exists(Forked);
@@ -76,6 +81,16 @@ public sealed class StartNotes(string folder, string dataFolder, StandbySignal? 
         var note = File.Exists(FirstTerm) ? File.ReadAllText(FirstTerm).Split(' ').Select(long.Parse).ToList() : null;
         return note is [var first, var timeline] && first == term ? timeline : null;
     }
+
+    internal void NotePrimarysSlots()
+    {
+        if (!HasPrimarysSlots)
+        {
+            DurableFile.Write(PrimarysSlots, []);
+        }
+    }
+
+    internal void ForgetPrimarysSlots() => File.Delete(PrimarysSlots);
 
     internal void NoteFork()
     {

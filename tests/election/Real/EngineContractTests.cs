@@ -344,6 +344,32 @@ public sealed class EngineContractTests
     }
 
     [Theory, Engines("PostgreSql")]
+    public async Task A_former_primary_drops_its_slots_once(Engine engine)
+    {
+        const string Slots = "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots";
+        await using var servers = await StartAsync(engine, count: 2);
+        var (former, successor) = ((PostgreSqlHost)servers["db1"], servers["db2"]);
+        await servers.OpenAsync(term: 1, former, successor);
+        await former.Node.ExecuteAsync("SELECT pg_create_logical_replication_slot('reports', 'pgoutput')::text", Token);
+        foreach (var name in new[] { "db2", "barman", "ham4db_kept_barman" })
+        {
+            await former.Node.ExecuteAsync($"SELECT pg_create_physical_replication_slot('{name}', true)::text", Token);
+        }
+
+        await former.Adapter.SealAsync();
+        var end = await LogOfAsync(former);
+        await UntilAsync(async () => await LogOfAsync(successor) >= end);
+        await successor.Adapter.SealAsync();
+        var record = await servers.LeadAsync(term: 2, successor);
+        await FollowAsync(former, record);
+        Assert.Equal("barman ham4db_kept_barman", await former.Node.QueryAsync<string>(Slots, Token));
+
+        await former.Node.ExecuteAsync("SELECT pg_create_physical_replication_slot('cascade')::text", Token);
+        await FollowAsync(former, record);
+        Assert.Equal("barman cascade ham4db_kept_barman", await former.Node.QueryAsync<string>(Slots, Token));
+    }
+
+    [Theory, Engines("PostgreSql")]
     public async Task A_first_term_includes_the_wal_of_a_promotion_without_elections(Engine engine)
     {
         await using var servers = await StartAsync(engine, count: 3);
