@@ -18,7 +18,7 @@ internal static class ByHand
         User=mysql
         RuntimeDirectory=mysqld
         ExecStart=/mnt/mysql/bin/mysqld
-        ExecStartPost=sh -c 'until mariadb-admin --silent ping; do kill -0 $MAINPID || exit 1; sleep 0.2; done'
+        ExecStartPost=sh -c 'until mariadb-admin --silent ping; do [ -d /proc/$MAINPID ] || exit 1; sleep 0.2; done'
         Restart=on-failure
         [Install]
         WantedBy=multi-user.target

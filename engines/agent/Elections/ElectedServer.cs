@@ -21,7 +21,7 @@ internal abstract class ElectedServer(
 {
     // The agent may die between the kill of a seal and the start that follows.
     private readonly string _owedStart = Path.Combine(options.StateFolder, "owes-start");
-    private (StoredLink? Link, IMemberServer Adapter)? _current;
+    private (string Member, StoredLink? Link, IMemberServer Adapter)? _current;
 
     private string? _problem;
     private Task _starting = Task.CompletedTask;
@@ -171,11 +171,11 @@ internal abstract class ElectedServer(
     protected async Task ConnectAsync()
     {
         var stored = file.Stored!;
-        if (_current is null || _current.Value.Link != stored.Link)
+        if (_current is null || (_current.Value.Member, _current.Value.Link) != (stored.Member, stored.Link))
         {
             await DisposeAsync();
             var link = stored.Link ?? new("", "", new Dictionary<string, string>());
-            _current = (stored.Link, await CreateAdapterAsync(stored.Member, link));
+            _current = (stored.Member, stored.Link, await CreateAdapterAsync(stored.Member, link));
         }
     }
 

@@ -29,6 +29,9 @@ internal sealed record StoredVoter(int Format, string Member, VoterState State, 
 
     /// <summary>The latest term whose links may have an earlier account than <see cref="Link"/>; null for none.</summary>
     public long? OutdatedTerm { get; init; }
+
+    /// <summary>The name under which the host had joined when it became this voter; null if it had not joined.</summary>
+    public string? JoinedAs { get; init; }
 }
 
 /// <summary>The agent's <c>voter.json</c>. An agent that no manager has asked to vote has none.</summary>

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using Ham4Db.Agent.Actions;
+using Ham4Db.Agent.Configuration;
 using Ham4Db.Agent.Fencing;
 using Ham4Db.Agent.Hosting;
 using Ham4Db.Agent.Instances;
@@ -13,6 +14,7 @@ namespace Ham4Db.Agent.Elections;
 
 /// <summary>Runs the agent's <see cref="Voter"/>, and hands it the managers' requests.</summary>
 internal sealed class VoterHost(
+    AgentOptions options,
     VoterFile file,
     PauseFile pause,
     WriteLease lease,
@@ -33,6 +35,11 @@ internal sealed class VoterHost(
     private Voter? _voter;
     private string? _problem;
     private (long Since, long Latest)? _askedWhileSuspended;
+
+    private string? JoinedAs => options.HostFolder.Length > 0 ? options.AdvertisedAddress : null;
+
+    // A host that has joined under a new name, such as a clone, has the promises and the identity of another member.
+    private bool IsRenamed => JoinedAs is { } name && file.Stored?.JoinedAs is { } former && former != name;
 
     /// <exception cref="RpcException">The request cannot be read, or has failed.</exception>
     public async Task<BallotAnswer> VoteAsync(Ballot ballot)
@@ -164,6 +171,7 @@ internal sealed class VoterHost(
         try
         {
             await LeaveIfPausedAsync(voter);
+            await (IsRenamed ? voter.ResignAsync() : Task.CompletedTask);
             var isBusy = await voter.WorkAsync();
             _problem = null;
             return isBusy ? BusyTick : IdleTick;
@@ -212,15 +220,16 @@ internal sealed class VoterHost(
                     : null;
             }
 
+            if (IsRenamed && !file.IsEnrolled)
+            {
+                _voter = null;
+                file.Change(stored => stored! with { State = stored.State with { Id = NewId() }, JoinedAs = null });
+            }
+
             file.Change(stored =>
                 stored switch
                 {
-                    null => new(
-                        StoredVoter.CurrentFormat,
-                        ballot.Member,
-                        new() { Id = random.GetHexString(16, lowercase: true) },
-                        link
-                    ),
+                    null => new(StoredVoter.CurrentFormat, ballot.Member, new() { Id = NewId() }, link),
                     _ when link is null || stored.Link?.IsSameAs(link) == true => stored with
                     {
                         Member = ballot.Member,
@@ -228,8 +237,11 @@ internal sealed class VoterHost(
                     _ => stored with { Member = ballot.Member, Link = link, OutdatedTerm = stored.State.Acted },
                 }
             );
+            file.Change(stored => stored! with { JoinedAs = stored.JoinedAs ?? JoinedAs });
         }
     }
+
+    private string NewId() => random.GetHexString(16, lowercase: true);
 
     private Voter? FindVoter()
     {
