@@ -42,6 +42,9 @@ public sealed class AttachTests(Supplies supplies)
         using var shop = new Shop(lab);
         await lab.AddAsync(["m1", "lb1", .. shop.Servers]);
         await shop.FollowManualAsync(skips: "ham4db storage share shop");
+
+        // The agent misses its removal, and the end of the elections among the two servers that are left.
+        await lab.RunAsync("db3", "systemctl stop ham4db-agent");
         await shop.RunAsync("m1", "ham4db hosts remove db3; ham4db token");
         await lab.QueryAsync("db3", "CREATE TABLE own (id INT PRIMARY KEY)");
         await shop.RunAsync("db3", "ham4db-agent join m1:3000 --token TOKEN");

@@ -224,12 +224,16 @@ internal sealed class Heartbeat(
         }
         if (!response.IsSuccessStatusCode)
         {
-            var hint = response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
-                ? " Server:Token must be one of the manager's AccessTokens, with the role agent."
-                : "";
+            var isRemoved = answer?.Detail?.Contains(" was removed. ", StringComparison.Ordinal) == true;
+            var hint =
+                !isRemoved && response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
+                    ? " Server:Token must be one of the manager's AccessTokens, with the role agent."
+                    : "";
             var reason = $"HTTP {(int)response.StatusCode}: {Clean(answer?.Detail ?? response.ReasonPhrase)}{hint}";
             response.Dispose();
-            await (IsRemoval(answer) ? votes.ResignAsync() : Task.CompletedTask);
+
+            // A manager with a restored store can remember a removal that is over, so no other may know the host.
+            await (isRemoved && !IsAcceptedByAnotherThan(server) ? votes.ResignAsync() : Task.CompletedTask);
             throw new HttpRequestException(reason);
         }
 
@@ -251,10 +255,8 @@ internal sealed class Heartbeat(
         return response;
     }
 
-    // A manager with a restored store can remember a removal that is over, so no other may know the host.
-    private bool IsRemoval(RegistrationAnswer? refusal) =>
-        refusal?.Detail?.Contains(" was removed. ", StringComparison.Ordinal) == true
-        && !options.Server.Addresses.Any(_isAcceptedBy.GetValueOrDefault);
+    private bool IsAcceptedByAnotherThan(Uri server) =>
+        options.Server.Addresses.Except([server]).Any(_isAcceptedBy.GetValueOrDefault);
 
     private static async Task<RegistrationAnswer?> ReadAsync(
         HttpResponseMessage response,

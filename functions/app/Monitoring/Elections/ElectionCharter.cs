@@ -1,3 +1,5 @@
+using Ham4Db.Core.Rebuilding;
+using Ham4Db.Election;
 using Ham4Db.Election.Managers;
 using Ham4Db.Functions.Changes;
 using Ham4Db.Functions.Fleet;
@@ -22,6 +24,7 @@ public sealed class ElectionCharter(
 
     private Task _running = Task.CompletedTask;
     private Task<bool> _withdrawal = Task.FromResult(false);
+    private List<Member> _asked = [];
 
     /// <summary>Why the agents of a cluster that meets the conditions do not elect its primary; null if they do, or may be about to.</summary>
     public string? Obstacle { get; private set; }
@@ -70,20 +73,29 @@ public sealed class ElectionCharter(
         );
 
     // An agent that has missed the end would keep its server in the last term, and undo what the managers change.
+    // A host that was removed before the end has missed it too, so each change of the servers repeats the question.
     private void WithdrawAbsentees(ClusterState state, ClusterTopology topology)
     {
-        if (state.HoldsElections() || !state.HasEndedElections)
+        if (state is not { HasEndedElections: true, Term: not null } || state.HoldsElections())
         {
             _withdrawal = Task.FromResult(false);
+            return;
         }
-        else if (
-            _withdrawal is { IsCompleted: true } and not { IsCompletedSuccessfully: true, Result: true }
-            && state.Term is not null
-            && starts.May("absentees", Again)
-        )
+
+        var newcomers = state
+            .Rebuilds.Where(rebuild => rebuild.Phase != RebuildPhase.Ended)
+            .Select(rebuild => rebuild.Request.Instance)
+            .Select(key => new Member($"{key}", key.Host, key.Port));
+        var servers = ElectionWishes
+            .Of(state, topology)
+            .Rules.Members.Concat(newcomers)
+            .DistinctBy(server => server.Name)
+            .ToList();
+        var isDone = _withdrawal is { IsCompletedSuccessfully: true, Result: true } && _asked.SequenceEqual(servers);
+        if (!isDone && _withdrawal.IsCompleted && starts.May("absentees", Again))
         {
-            var members = ElectionWishes.Of(state, topology).Rules.Members;
-            _withdrawal = driver.CreatePass(topology).WithdrawAbsenteesAsync(members);
+            _asked = servers;
+            _withdrawal = driver.CreatePass(topology).WithdrawAbsenteesAsync(servers);
             background.Observe(_withdrawal);
         }
     }
