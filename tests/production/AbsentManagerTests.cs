@@ -3,6 +3,15 @@ namespace Ham4Db.Production.Tests;
 /// <summary>The primary's host fails while no manager runs, in the layout whose store is on that primary.</summary>
 public sealed class AbsentManagerTests(Supplies supplies)
 {
+    private const string Unprotected = "degrade-policy";
+
+    // An elected primary restarts outside recovery, where a session can override read-only mode. Exit code 124 is the timeout.
+    private const string InsertStaysUnconfirmed = """
+        cd /
+        timeout 8 runuser -u postgres -- psql shop -c 'SET default_transaction_read_only = off' -c 'INSERT INTO orders VALUES (1)' && exit 1
+        [ $? = 124 ]
+        """;
+
     private static readonly string[] Managers = ["m1", "m2", "m3"];
 
     [Theory, LongData("mariadb"), LongData("postgresql")]
@@ -52,25 +61,50 @@ public sealed class AbsentManagerTests(Supplies supplies)
             await ControlManagersAsync(lab, "start");
         });
 
-        await shop.SurviveAsync("restart of the primary without managers and its agent", async () =>
+        await shop.SurviveAsync("restart of the elected primary without managers and its agent", async () =>
         {
             var primary = await shop.FindPrimaryAsync();
-            await ControlManagersAsync(lab, "stop");
-            Assert.Equal("f", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
-            await lab.RunAsync(primary, "systemctl stop ham4db-agent && systemctl restart postgresql@17-main");
-            await lab.UntilAsync(primary, "pg_isready");
-            Assert.Equal("t", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
+            await RestartAloneAsync(lab, primary);
+            await lab.RunAsync(primary, InsertStaysUnconfirmed);
             await lab.RunAsync(primary, "systemctl start ham4db-agent");
             await ControlManagersAsync(lab, "start");
         });
 
-        await shop.SurviveAsync("restart of the primary beside its agent", async () =>
-        {
-            var primary = await shop.FindPrimaryAsync();
-            await lab.RunAsync(primary, "systemctl restart postgresql@17-main");
-            await lab.UntilAsync(primary, "pg_isready");
-            Assert.Equal("f", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
-        });
+        await shop.SurviveAsync(
+            "restart of the primary without elections, managers and its agent",
+            async () =>
+            {
+                var primary = await shop.FindPrimaryAsync();
+                await lab.RunAsync("m1", "ham4db desired shop --when-too-few degrade");
+                await lab.UntilAsync(primary, "journalctl -u ham4db-agent | grep 'ceases to take part'");
+                await shop.UntilWholeAsync(Unprotected);
+                await RestartAloneAsync(lab, primary);
+                Assert.Equal("t", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
+                await lab.RunAsync(primary, "systemctl start ham4db-agent");
+                await ControlManagersAsync(lab, "start");
+            },
+            Unprotected
+        );
+
+        await shop.SurviveAsync(
+            "restart of the primary beside its agent",
+            async () =>
+            {
+                var primary = await shop.FindPrimaryAsync();
+                await lab.RunAsync(primary, "systemctl restart postgresql@17-main");
+                await lab.UntilAsync(primary, "pg_isready");
+                Assert.Equal("f", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
+            },
+            Unprotected
+        );
+    }
+
+    private static async Task RestartAloneAsync(Lab lab, string primary)
+    {
+        await ControlManagersAsync(lab, "stop");
+        Assert.Equal("f", await lab.QueryAsync(primary, "SELECT pg_is_in_recovery()"));
+        await lab.RunAsync(primary, "systemctl stop ham4db-agent && systemctl restart postgresql@17-main");
+        await lab.UntilAsync(primary, "pg_isready");
     }
 
     private static Task<string[]> ControlManagersAsync(Lab lab, string command) =>
