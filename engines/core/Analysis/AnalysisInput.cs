@@ -49,8 +49,8 @@ sealed record AnalysisInput
     public required bool IsAloneOutOfSpace { get; init; }
     public required int Depth { get; init; }
 
-    /// <summary>The binary log has stood still for so long that waiting commits are more than a hypothesis.</summary>
-    public required bool IsBinlogStuck { get; init; }
+    /// <summary>Commits have made no progress for so long that their wait is more than a hypothesis.</summary>
+    public required bool AreCommitsStuck { get; init; }
     public required bool AllReplicasUseOneGtidKind { get; init; }
     public required bool AllReplicasAreBinlogServers { get; init; }
     public required bool GtidModesDiffer { get; init; }

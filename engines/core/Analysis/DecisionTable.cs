@@ -198,7 +198,7 @@ static class DecisionTable
                 && i.IsInCharge
                 && i.WaitsSemiSync
                 && i.TooFewSemiSync
-                && i.IsBinlogStuck
+                && i.AreCommitsStuck
                 && i.RecoversLockedSemiSync,
             "The primary's commits wait for replicas that are not connected.",
             RecoverSemiSync
@@ -206,7 +206,7 @@ static class DecisionTable
         new(
             LockedSemiSyncPrimary,
             "LockedSemiSyncMaster",
-            i => i.IsPrimary && i.IsInCharge && i.WaitsSemiSync && i.TooFewSemiSync && i.IsBinlogStuck,
+            i => i.IsPrimary && i.IsInCharge && i.WaitsSemiSync && i.TooFewSemiSync && i.AreCommitsStuck,
             "The primary's commits wait for replicas that are not connected.",
             Detect
         ),

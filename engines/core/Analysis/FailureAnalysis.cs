@@ -152,6 +152,10 @@ public static class FailureAnalysis
                 .Take(3),
         ];
 
+    // PostgreSQL writes WAL for every commit that begins to wait, so its log advances during an outage.
+    static DateTimeOffset? FindStandstill(ClusterMember member) =>
+        member.Key.Engine == DatabaseEngine.PostgreSql ? member.ShortfallSince : member.BinlogPositionUnchangedSince;
+
     // Replicas often fill up together with their primary, and a failover would then end reads too.
     static bool IsAloneOutOfSpace(ClusterTopology topology, ClusterMember member) =>
         member is { HasFullDisk: true, HoldsProtectedTerm: true, Key.Engine: DatabaseEngine.MySql }
@@ -195,8 +199,8 @@ public static class FailureAnalysis
             IsSilent = member.IsSilent,
             IsAloneOutOfSpace = IsAloneOutOfSpace(topology, member),
             Depth = topology.DepthOf(member.Key),
-            IsBinlogStuck =
-                member.BinlogPositionUnchangedSince is { } since
+            AreCommitsStuck =
+                FindStandstill(member) is { } since
                 && now - since >= TimeSpan.FromSeconds(policy.ReasonableLockedSemiSyncSeconds),
             AllReplicasUseOneGtidKind =
                 valid.Count > 0

@@ -219,6 +219,26 @@ public class FindingTests
         );
     }
 
+    [Theory]
+    [InlineData(9, AnalysisCode.LockedSemiSyncPrimaryHypothesis, FindingAction.None)]
+    [InlineData(10, AnalysisCode.LockedSemiSyncPrimary, FindingAction.Detect)]
+    public void Waiting_commits_on_PostgreSQL_are_announced_although_its_WAL_advances(
+        int seconds,
+        AnalysisCode code,
+        FindingAction action
+    )
+    {
+        var fleet = PhysicalFleet
+            .Of(DatabaseEngine.PostgreSql)
+            .SemiSync(1, active: true, wait: 1, clients: 0)
+            .Member([1], m => m with { ShortfallSince = TestFleet.Now.AddSeconds(-seconds) })
+            .Invalid(2, 3);
+
+        var finding = FailureAnalysis.Analyze(fleet.Topology, new AnalysisPolicy(), TestFleet.Now)[0];
+
+        Assert.Equal((code, action), (finding.Code, finding.Action));
+    }
+
     [Fact]
     public void A_server_that_answers_under_another_address_is_alive()
     {
