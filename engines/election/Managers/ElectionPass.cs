@@ -7,6 +7,8 @@ namespace Ham4Db.Election.Managers;
 /// <param name="voterOf">The agent of a member.</param>
 public sealed class ElectionPass(Func<Member, IVoter> voterOf)
 {
+    private static readonly TimeSpan TermChangePatience = TimeSpan.FromSeconds(10);
+
     /// <summary>What the enrolled agents reported at the start of the latest pass.</summary>
     public Survey Seen { get; private set; } = new([]);
 
@@ -60,9 +62,18 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
         return new Survey(first.Reports.Concat(second.Reports));
     }
 
-    /// <summary>Ends a charter on every agent that responds.</summary>
-    public Task<Survey> WithdrawAsync(IEnumerable<Member> members, long charter) =>
-        AskAsync(members, member => voterOf(member).WithdrawAsync(charter));
+    /// <summary>
+    /// Ends a charter on every agent that responds, unless a term is beginning. A server that is given back between two
+    /// terms stays sealed, because it cannot know whom it may follow.
+    /// </summary>
+    public async Task EndAsync(IReadOnlyList<Member> members, long charter)
+    {
+        var seen = await AskAsync(members, member => voterOf(member).LookAsync());
+        if (!seen.Reports.Any(IsChangingTerm))
+        {
+            await WithdrawAsync(members, charter);
+        }
+    }
 
     /// <summary>Ends a charter on the agents that were down when the others left it. Only the agents' reports count.</summary>
     /// <returns>Whether every agent has responded, and none takes part in elections.</returns>
@@ -93,6 +104,11 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
         }
     }
 
+    private static bool IsChangingTerm(Report report) =>
+        report.IsEnrolled
+        && report.PromiseAge < TermChangePatience
+        && (report.Acted < report.Promised || report.Activity is Activity.None or Activity.Leading);
+
     private static bool Lacks(Report report, TermRecord record, long settled) =>
         report.Settled < settled || report.Records.All(known => known.Term != record.Term);
 
@@ -111,6 +127,9 @@ public sealed class ElectionPass(Func<Member, IVoter> voterOf)
         var rest = new Survey(look.Reports.Where(report => !spared.Contains(report.Name)));
         return Safety.Judge(rest.AfterPromises(renewal.Primary), acceptsLoss: false).Obstacle is null ? spared : [];
     }
+
+    private Task<Survey> WithdrawAsync(IEnumerable<Member> members, long charter) =>
+        AskAsync(members, member => voterOf(member).WithdrawAsync(charter));
 
     // An agent that is new, or has lost its file, counts only once it has taken its server over.
     private async Task<Survey> EnrollAsync(Survey all, long charter, Intent intent)

@@ -184,6 +184,22 @@ public sealed class VoterTests
         Assert.Equal(leaves, !(await absentee.LookAsync())!.IsEnrolled);
     }
 
+    [Theory]
+    [InlineData(2, ServerRole.Following, 0, true)]
+    [InlineData(1, ServerRole.Following, 0, false)]
+    [InlineData(2, ServerRole.Down, 9, false)]
+    [InlineData(2, ServerRole.Down, 10, true)]
+    public async Task Elections_do_not_end_while_a_term_begins(long acted, ServerRole role, int seconds, bool ends)
+    {
+        var following = Assigned with { Acted = acted, Duty = Duty.Follow, Records = [Record(term: 2, "db1")] };
+        using var voter = VoterOf(following, new(role, Base));
+        Advance(TimeSpan.FromSeconds(seconds));
+
+        await new ElectionPass(_ => voter).EndAsync(RulesOf(revision: 1, "db2").Members, following.Charter.Number);
+
+        Assert.Equal(ends, !(await voter.LookAsync())!.IsEnrolled);
+    }
+
     private Voter VoterOf(VoterState state, ScriptedServer server, string name = "db2") =>
         new(name, state, _ => Task.CompletedTask, server, _clock, Guid.Empty);
 

@@ -144,9 +144,6 @@ public sealed class ElectionCharter(
         : null;
 
     // The next pass finds the charter ended, and tells the store.
-    private Task<Survey> EndAsync(ClusterState state, ClusterTopology topology)
-    {
-        var intent = ElectionWishes.Of(state, topology);
-        return driver.CreatePass(topology).WithdrawAsync(intent.Rules.Members, intent.First!.Charter.Number);
-    }
+    private Task EndAsync(ClusterState state, ClusterTopology topology) =>
+        driver.EndAsync(topology, ElectionWishes.Of(state, topology));
 }

@@ -72,6 +72,21 @@ public sealed class ElectionDriver(
         }
     }
 
+    /// <summary>Ends the elections between two passes, so that none begins a term meanwhile. The caller repeats it.</summary>
+    public async Task EndAsync(ClusterTopology topology, Intent intent)
+    {
+        var lane = LaneOf(topology.ClusterId);
+        await lane.Turn.WaitAsync(CancellationToken.None);
+        try
+        {
+            await CreatePass(topology).EndAsync(intent.Rules.Members, intent.First!.Charter.Number);
+        }
+        finally
+        {
+            lane.Turn.Release();
+        }
+    }
+
     /// <summary>A pass for the requests that decide nothing.</summary>
     public ElectionPass CreatePass(ClusterTopology topology)
     {
