@@ -90,7 +90,8 @@ internal sealed class SourceReport(
                 _ when source == FollowedSource.Searching => Presume(),
                 _ => source,
             };
-            return followed with { Process = process.Identify() };
+            var awaitsLink = voter.Stored?.State is { IsEnrolled: true, Duty: Duty.None };
+            return followed with { Process = process.Identify(), AwaitsLink = awaitsLink };
         }
         catch (ActionFailedException e)
         {

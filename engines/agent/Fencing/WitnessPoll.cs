@@ -29,7 +29,7 @@ internal sealed class WitnessPoll(
     /// <summary>Whether a replica's agent has recently stopped responding.</summary>
     public bool HasJustLostReplica => _silentSince.Any(replica => time.GetElapsedTime(replica.Value) < Recently);
 
-    /// <summary>Whether a replica's agent has just said that its server tries in vain to connect.</summary>
+    /// <summary>Whether a replica's agent has just said that it, or its server, tries in vain to connect.</summary>
     public bool HasUnconnectedReplica =>
         _unconnected.Any(replica => time.GetElapsedTime(replica.Value) < options.Fencing.Lease);
 
@@ -82,7 +82,7 @@ internal sealed class WitnessPoll(
                 lease.HearReplica(name, agent, askedAt, source);
             }
 
-            if (source is { Digest.Length: > 0, IsConnected: false })
+            if (source is { Digest.Length: > 0, IsConnected: false } or { AwaitsLink: true })
             {
                 _unconnected[name] = askedAt;
             }

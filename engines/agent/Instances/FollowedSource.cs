@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Serialization;
 using Ham4Db.Agent.Protocol;
 
 namespace Ham4Db.Agent.Instances;
@@ -11,6 +12,10 @@ internal sealed record FollowedSource(string Digest, bool IsConnected)
 {
     /// <summary>Tells the replica's server process from its next one; null from an agent of an earlier release.</summary>
     public string? Process { get; init; }
+
+    /// <summary>The server runs under elections without a link, and gets one when its agent has logged in to the primary.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AwaitsLink { get; init; }
 
     public static FollowedSource None { get; } = new("", false);
 
