@@ -86,16 +86,18 @@ public sealed class HelpTests
     }
 
     [Theory]
-    [InlineData("postgreSql", "db2/5432")]
-    [InlineData("mariaDb", "db2/3306")]
-    public async Task Only_a_PostgreSQL_host_gets_its_known_port(string flavor, string address)
+    [InlineData("downtime", "postgreSql", "db2/5432")]
+    [InlineData("downtime", "mariaDb", "db2/3306")]
+    [InlineData("maintenance", "postgreSql", "db2/5432")]
+    [InlineData("maintenance", "mariaDb", "db2/3306")]
+    public async Task Only_a_PostgreSQL_host_gets_its_known_port(string command, string flavor, string address)
     {
         var known = Samples.Instance("db2", "replica").Replace("3306", "5432").Replace("mariaDb", flavor);
         await using var api = await FakeApi.StartAsync("/api/v2/instances/db2", known);
 
-        await CliRun.AskAsync(api.Address, "downtime", "end", "db2");
+        await CliRun.AskAsync(api.Address, command, "end", "db2");
 
-        Assert.Equal(["/api/v2/instances/db2", $"/api/end-downtime/{address}"], api.Asked);
+        Assert.Equal(["/api/v2/instances/db2", $"/api/end-{command}/{address}"], api.Asked);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Ham4Db.Cli.Client;
 using Ham4Db.Cli.Rendering;
@@ -78,14 +79,21 @@ internal static class MaintenanceCommand
         });
         return ClientCommand.Create("end", "End maintenance.", environment, [what], async (run, cancellationToken) =>
         {
-            var answer = await run.Api.ChangeAsync(Path(run.Parsed.GetRequiredValue(what))!, cancellationToken);
+            var given = run.Parsed.GetRequiredValue(what);
+            var complete = IsNumber(given)
+                ? given
+                : await OmittedPorts.CompleteAsync(given, run.Api, cancellationToken);
+            var answer = await run.Api.ChangeAsync(Path(complete)!, cancellationToken);
             await run.ShowAsync(answer, done => run.Screen.Line(SafeText.Markup(done.Message)));
         });
     }
 
+    private static bool IsNumber([NotNullWhen(true)] string? text) =>
+        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _);
+
     private static string? Path(string? text)
     {
-        if (ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _))
+        if (IsNumber(text))
         {
             return ApiClient.Path("end-maintenance", text);
         }

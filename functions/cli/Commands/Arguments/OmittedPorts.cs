@@ -29,20 +29,22 @@ internal static class OmittedPorts
         List<string> words = [];
         foreach (var token in parsed.Tokens)
         {
-            var isBare = hosts.Exists(host => ReferenceEquals(host, token)) && !token.Value.Contains(':');
-            words.Add(isBare ? await CompleteAsync(token.Value, api, cancellationToken) : token.Value);
+            var isHost = hosts.Exists(host => ReferenceEquals(host, token));
+            words.Add(isHost ? await CompleteAsync(token.Value, api, cancellationToken) : token.Value);
         }
 
         var isUnchanged = words.SequenceEqual(parsed.Tokens.Select(token => token.Value));
         return isUnchanged ? parsed : parsed.RootCommandResult.Command.Parse(words);
     }
 
-    private static bool IsAddress(SymbolResult result) =>
-        ((result as ArgumentResult)?.Argument.ValueType ?? (result as OptionResult)?.Option.ValueType)
-        == typeof(InstanceAddress);
-
-    private static async Task<string> CompleteAsync(string host, ApiClient api, CancellationToken cancellationToken)
+    /// <returns>The host with that port, or the unchanged text.</returns>
+    public static async Task<string> CompleteAsync(string host, ApiClient api, CancellationToken cancellationToken)
     {
+        if (host.Contains(':'))
+        {
+            return host;
+        }
+
         try
         {
             var known = await api.ReadAsync<InstanceModel>(ApiClient.Path("v2", "instances", host), cancellationToken);
@@ -54,4 +56,8 @@ internal static class OmittedPorts
             return host;
         }
     }
+
+    private static bool IsAddress(SymbolResult result) =>
+        ((result as ArgumentResult)?.Argument.ValueType ?? (result as OptionResult)?.Option.ValueType)
+        == typeof(InstanceAddress);
 }
