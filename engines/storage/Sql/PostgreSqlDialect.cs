@@ -10,6 +10,9 @@ internal sealed class PostgreSqlDialect : SqlDialect
     private const string ByIndex =
         "set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)";
 
+    // Statistics are logged, and autovacuum would renew them every minute, because the tables are small.
+    private const string RarelyAnalyzed = "WITH (autovacuum_analyze_threshold = 10000)";
+
     public override string ReadOnly => "current_setting('transaction_read_only')";
 
     public override string BeforeRead => $"SELECT {ReadOnly}, {ByIndex}; ";
@@ -36,7 +39,7 @@ internal sealed class PostgreSqlDialect : SqlDialect
     public override string OrReplace(params string[] columns) =>
         $"ON CONFLICT (table_name, partition_key, row_key) DO UPDATE SET {string.Join(", ", columns.Select(column => $"{column} = excluded.{column}"))}";
 
-    // Statistics are logged, and autovacuum would renew them every minute.
+    // Its rows change several times a second, so it needs a higher threshold than the other tables.
     public override string CreateUnloggedTable =>
         """
             BEGIN;
@@ -53,15 +56,15 @@ internal sealed class PostgreSqlDialect : SqlDialect
     // Two managers that create the same table concurrently would conflict in the catalog. No other program uses this lock number.
     public override IReadOnlyList<string> Formats =>
         [
-            """
+            $"""
                 BEGIN;
                 SELECT pg_advisory_xact_lock(4821907734550912);
                 CREATE TABLE IF NOT EXISTS ham4db_row (
                     table_name text COLLATE "C" NOT NULL, partition_key text COLLATE "C" NOT NULL, row_key text COLLATE "C" NOT NULL,
-                    etag text COLLATE "C" NOT NULL, json text NOT NULL, PRIMARY KEY (table_name, partition_key, row_key));
+                    etag text COLLATE "C" NOT NULL, json text NOT NULL, PRIMARY KEY (table_name, partition_key, row_key)) {RarelyAnalyzed};
                 CREATE TABLE IF NOT EXISTS ham4db_change (
-                    position bigint PRIMARY KEY, table_name text COLLATE "C" NOT NULL, partition_key text COLLATE "C" NOT NULL, row_key text COLLATE "C" NOT NULL);
-                CREATE TABLE IF NOT EXISTS ham4db_state (id int PRIMARY KEY, format int NOT NULL, position bigint NOT NULL);
+                    position bigint PRIMARY KEY, table_name text COLLATE "C" NOT NULL, partition_key text COLLATE "C" NOT NULL, row_key text COLLATE "C" NOT NULL) {RarelyAnalyzed};
+                CREATE TABLE IF NOT EXISTS ham4db_state (id int PRIMARY KEY, format int NOT NULL, position bigint NOT NULL) {RarelyAnalyzed};
                 COMMIT;
                 """,
         ];
