@@ -16,6 +16,11 @@ public sealed class ReportedClients(InstanceSnapshot source, IReadOnlyList<Clust
     public IReadOnlyList<ClusterMember> Identify(ReplicationClient client)
     {
         var named = replicas.Where(client.Is).ToList();
+        if (named.Count == 0)
+        {
+            named.AddRange(replicas.Where(replica => TermLinkNames.MayName(client.Name, replica.Key)));
+        }
+
         var atHost = named.FindAll(replica => replica.Key.Host == client.Host);
         return atHost.Count > 0 ? atHost : named;
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Ham4Db.Core.Model;
 
 namespace Ham4Db.ElectionServers.PostgreSql;
 
@@ -92,14 +93,10 @@ public sealed partial class PostgreSqlMember
         return ConfigureAsync(settings);
     }
 
-    // A name has at most 63 characters, so the member's place in the record keeps it unique.
     private static string LinkName(TermRecord record, string member)
     {
         var place = record.Rules.Members.TakeWhile(other => other.Name != member).Count();
-        var readable = string.Concat(
-            member.Take(30).Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '_')
-        );
-        return $"ham4db_{record.Term}_{place}_{readable}";
+        return TermLinkNames.Of(record.Term, place, member);
     }
 
     // A joined host's standby is named after the host.

@@ -42,6 +42,35 @@ public class AcknowledgerTests
     }
 
     [Theory]
+    [InlineData(new[] { 2, 3 }, 0, true)]
+    [InlineData(new[] { 2, 3 }, 2, false)]
+    [InlineData(new[] { 2, 3, 99 }, 0, false)]
+    public void A_standby_is_known_by_the_name_that_it_had_under_elections(int[] linked, int lost, bool isSafe)
+    {
+        var names = linked
+            .Select(
+                (port, place) => TermLinkNames.Of(4, place, $"{PhysicalFleet.Key(port, DatabaseEngine.PostgreSql)}")
+            )
+            .ToList();
+        var fleet = PhysicalFleet
+            .Of(DatabaseEngine.PostgreSql)
+            .Snapshot([2, 3, 4], s => s with { SemiSync = new() { StandbyName = $"n{s.Key.Port}" } })
+            .Snapshot([1], s =>
+                s with
+                {
+                    SemiSync = Waiting(1) with { SynchronousStandbyNames = $"{new StandbyNames("ANY", 1, names)}" },
+                    ReplicationClients = names.ConvertAll(name => new ReplicationClient
+                    {
+                        Name = name,
+                        Acknowledges = true,
+                    }),
+                }
+            );
+
+        AssertVerdict(isSafe, fleet, lost, PhysicalFleet.Key(1, DatabaseEngine.PostgreSql));
+    }
+
+    [Theory]
     [InlineData(new[] { 2, 3 }, 2, 0, true)]
     [InlineData(new[] { 2, 3 }, 2, 2, false)]
     [InlineData(new[] { 3 }, 1, 2, true)]

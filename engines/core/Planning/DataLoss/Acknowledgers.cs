@@ -144,12 +144,16 @@ sealed class Acknowledgers
     // The name of a standby that was never seen is unknown, and a managed list may have grown since the last probe.
     bool IsWaitedFor(ClusterMember member) =>
         NamesStandbys && !member.IsUnseen
-            ? StandbyNames
-                .Parse(_primary.SemiSync.SynchronousStandbyNames)
-                .Includes(member.Snapshot.SemiSync.StandbyName)
-                || (ManagedStandbyNames.AreUsedBy(_old) && member.MayAcknowledge(_old))
+            ? IsNamed(member) || (ManagedStandbyNames.AreUsedBy(_old) && member.MayAcknowledge(_old))
             : member.Snapshot.SemiSync is { ReplicaEnabled: true } or { ReplicaActive: true }
                 || member.FindReplicaSide(_old) == true;
+
+    bool IsNamed(ClusterMember member)
+    {
+        var list = StandbyNames.Parse(_primary.SemiSync.SynchronousStandbyNames);
+        return list.Includes(member.Snapshot.SemiSync.StandbyName)
+            || list.Names.Any(name => TermLinkNames.MayName(name, member.Key));
+    }
 
     // A placement or a setting that has changed since the primary failed says nothing about who acknowledged before.
     bool WasAcknowledging(ClusterMember member) =>
