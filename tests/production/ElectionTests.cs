@@ -81,7 +81,12 @@ public sealed class ElectionTests(Supplies supplies)
         {
             await lab.RunAsync("m1", "ham4db desired shop --when-too-few degrade");
             await Task.WhenAll(shop.Servers.Select(server => lab.UntilAsync(server, HasCeased)));
-            await ProductionTests.FailPrimaryAsync(lab, shop, "off", "on");
+
+            // This policy gives no protection, so only the writes show the failover.
+            var primary = await shop.FindPrimaryAsync();
+            await lab.ControlAsync("off", primary);
+            await shop.UntilWrittenAsync(DateTimeOffset.UtcNow);
+            await lab.ControlAsync("on", primary);
             await lab.RunAsync("m1", "ham4db desired shop --when-too-few block");
         });
         await lab.RunAsync("m1", Elects);
