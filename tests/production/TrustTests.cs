@@ -42,6 +42,7 @@ public sealed class TrustTests(Supplies supplies)
             );
             await lab.UntilAsync("db2", "journalctl -u ham4db-agent | grep 'keeps its own'");
             await lab.RunAsync("db2", "grep -E 'ham4db_(agent|manager)_b' /etc/ham4db/host/settings.json");
+            await shop.UntilWrittenAsync(DateTimeOffset.UtcNow);
             await shop.RunAsync("m1", "ham4db protect shop");
         });
         await shop.SurviveAsync("no backup", () => StartWithoutBackupAsync(lab, shop));

@@ -25,6 +25,7 @@ internal sealed class ElectedPostgreSql(
 ) : ElectedServer(options, file, desk, process, logger)
 {
     private readonly AgentOptions _options = options;
+    private readonly VoterFile _file = file;
     private readonly PostgreSqlServer _server = new(options, programs);
     private readonly string _folder = PostgreSqlStart.FolderOf(options);
     private bool _isPrepared;
@@ -38,6 +39,10 @@ internal sealed class ElectedPostgreSql(
     private string MainFile =>
         new ServerConfiguration(Database, _options.StateFolder).File
         ?? Path.Combine(Database.DataFolder, "postgresql.conf");
+
+    public override async Task<bool> AcceptsAsync(StoredLink link, VoterState state) =>
+        state.Records is not [.., var latest]
+        || await SourceLogin.WorksAsync(latest, OptionsOf(_file.Stored!.Member, link));
 
     public override async Task<string?> WhyNotEnrollAsync()
     {
@@ -127,27 +132,10 @@ internal sealed class ElectedPostgreSql(
         }
     }
 
-    protected override Task<IMemberServer> CreateAdapterAsync(string member, StoredLink link)
-    {
-        var own = PostgreSqlStart.FindOrdinaryLink(_options) ?? ReadOrdinary();
-        var connection = StandbySettings.Connection(
-            _options,
-            new(),
-            own.GetValueOrDefault("primary_conninfo", ""),
-            sources: ""
+    protected override Task<IMemberServer> CreateAdapterAsync(string member, StoredLink link) =>
+        Task.FromResult<IMemberServer>(
+            new PostgreSqlMember(OptionsOf(member, link), _folder, Database.DataFolder, this)
         );
-        var slot = own.GetValueOrDefault("primary_slot_name", "");
-        var settings = new MemberOptions(member, LocalConnection(), link.User, link.Password)
-        {
-            // The password file of a host that has not joined may lack the managers' account.
-            LinkOptions = ConnInfoParser
-                .Parse(connection)
-                .Where(one => one.Key != "password" && (one.Key != "passfile" || IsJoined))
-                .ToDictionary(),
-            Slot = slot.Length == 0 && IsJoined ? StandbySettings.NewSlot(_options) : slot,
-        };
-        return Task.FromResult<IMemberServer>(new PostgreSqlMember(settings, _folder, Database.DataFolder, this));
-    }
 
     // This covers a start that bypasses the server's service, unless it follows the crash at once.
     protected override async Task WhileDownAsync(VoterState state)
@@ -196,6 +184,27 @@ internal sealed class ElectedPostgreSql(
     }
 
     protected override Task StartServerAsync() => _server.StartAsync(progress: null, CancellationToken.None);
+
+    private MemberOptions OptionsOf(string member, StoredLink link)
+    {
+        var own = PostgreSqlStart.FindOrdinaryLink(_options) ?? ReadOrdinary();
+        var connection = StandbySettings.Connection(
+            _options,
+            new(),
+            own.GetValueOrDefault("primary_conninfo", ""),
+            sources: ""
+        );
+        var slot = own.GetValueOrDefault("primary_slot_name", "");
+        return new(member, LocalConnection(), link.User, link.Password)
+        {
+            // The password file of a host that has not joined may lack the managers' account.
+            LinkOptions = ConnInfoParser
+                .Parse(connection)
+                .Where(one => one.Key != "password" && (one.Key != "passfile" || IsJoined))
+                .ToDictionary(),
+            Slot = slot.Length == 0 && IsJoined ? StandbySettings.NewSlot(_options) : slot,
+        };
+    }
 
     // On a joined host, the agent's own account is the superuser, and the managers' account is not.
     private string LocalConnection()

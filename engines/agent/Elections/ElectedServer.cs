@@ -79,6 +79,8 @@ internal abstract class ElectedServer(
 
     public abstract Task<string?> WhyNotEnrollAsync();
 
+    public virtual Task<bool> AcceptsAsync(StoredLink link, VoterState state) => Task.FromResult(true);
+
     public abstract Task EnrollAsync(VoterState state);
 
     public abstract Task WithdrawAsync(VoterState state);

@@ -31,6 +31,7 @@ internal sealed class VoterHost(
     private static readonly TimeSpan LongestSuspension = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
+    private readonly LinkAdoption? _adoption = server is null ? null : new(file, server, time, logger);
     private TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Voter? _voter;
     private string? _problem;
@@ -53,6 +54,11 @@ internal sealed class VoterHost(
         try
         {
             Meet(ballot);
+            if (ballot.Link is { } sent)
+            {
+                await _adoption!.OfferAsync(new(sent.User, sent.Password, sent.Tls.ToDictionary()));
+            }
+
             var voter = FindVoter()!;
             await LeaveIfPausedAsync(voter);
             await EndSuspensionAsync(voter);
@@ -207,7 +213,6 @@ internal sealed class VoterHost(
 
     private void Meet(Ballot ballot)
     {
-        var link = ballot.Link is { } sent ? new StoredLink(sent.User, sent.Password, sent.Tls.ToDictionary()) : null;
         lock (_lock)
         {
             // Under elections, another name means another address of the same server, which must not vote twice.
@@ -227,15 +232,12 @@ internal sealed class VoterHost(
             }
 
             file.Change(stored =>
-                stored switch
-                {
-                    null => new(StoredVoter.CurrentFormat, ballot.Member, new() { Id = NewId() }, link),
-                    _ when link is null || stored.Link?.IsSameAs(link) == true => stored with
+                stored is null
+                    ? new(StoredVoter.CurrentFormat, ballot.Member, new() { Id = NewId() }, Link: null)
+                    : stored with
                     {
                         Member = ballot.Member,
-                    },
-                    _ => stored with { Member = ballot.Member, Link = link, OutdatedTerm = stored.State.Acted },
-                }
+                    }
             );
             file.Change(stored => stored! with { JoinedAs = stored.JoinedAs ?? JoinedAs });
         }

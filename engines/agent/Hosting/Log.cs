@@ -179,4 +179,11 @@ internal static partial class Log
 
     [LoggerMessage(112, LogLevel.Warning, "A step of the election has failed, and is repeated: {Message}")]
     public static partial void ElectionStepFailed(ILogger logger, string message);
+
+    [LoggerMessage(
+        113,
+        LogLevel.Warning,
+        "The primary has not accepted the replication account {User} that a manager has sent, so the agent keeps the present one."
+    )]
+    public static partial void LinkRefused(ILogger logger, string user);
 }

@@ -1,7 +1,5 @@
 using System.Data.Common;
-using System.Globalization;
 using Npgsql;
-using Npgsql.Replication;
 
 namespace Ham4Db.ElectionServers.PostgreSql;
 
@@ -57,7 +55,7 @@ public sealed partial class PostgreSqlMember
         var own = _lastState!;
         try
         {
-            await using var source = await ConnectToAsync(TermLink(record));
+            await using var source = await SourceLogin.OpenAsync(TermLink(record), options);
             if (await source.Show("ham4db.admits") != $"{record.Term}")
             {
                 return null;
@@ -81,42 +79,6 @@ public sealed partial class PostgreSqlMember
 
     private Link TermLink(TermRecord record) =>
         new(record.Rules.Find(record.Primary)!.Address(), LinkName(record, options.Name));
-
-    private async Task<PhysicalReplicationConnection> ConnectToAsync(Link link)
-    {
-        var settings = new NpgsqlConnectionStringBuilder
-        {
-            Host = link.Host,
-            Port = int.Parse(link.Port, CultureInfo.InvariantCulture),
-            Username = options.ReplicationUser,
-            Password = options.ReplicationPassword,
-            ApplicationName = "ham4db-agent",
-            SslMode = Enum.TryParse<SslMode>(
-                options.LinkOptions.GetValueOrDefault("sslmode")?.Replace("-", ""),
-                ignoreCase: true,
-                out var mode
-            )
-                ? mode
-                : SslMode.Prefer,
-            RootCertificate = options.LinkOptions.GetValueOrDefault("sslrootcert"),
-            SslCertificate = options.LinkOptions.GetValueOrDefault("sslcert"),
-            SslKey = options.LinkOptions.GetValueOrDefault("sslkey"),
-            Timeout = options.TimeoutSeconds,
-            CommandTimeout = options.TimeoutSeconds,
-            CancellationTimeout = -1,
-        };
-        var connection = new PhysicalReplicationConnection(settings.ConnectionString);
-        try
-        {
-            await connection.Open();
-            return connection;
-        }
-        catch
-        {
-            await connection.DisposeAsync();
-            throw;
-        }
-    }
 
     // A primary's slots would retain WAL forever on a standby, and a logical one blocks the synchronization of its namesake.
     // The managers look after their own slots, and after those of backup tools, which they have marked.
@@ -153,7 +115,7 @@ public sealed partial class PostgreSqlMember
     {
         try
         {
-            await using var source = await ConnectToAsync(link);
+            await using var source = await SourceLogin.OpenAsync(link, options);
             await source.CreateReplicationSlot(options.Slot, reserveWal: true);
             return true;
         }
