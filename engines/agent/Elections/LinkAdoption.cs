@@ -23,10 +23,13 @@ internal sealed class LinkAdoption(VoterFile file, IElectedServer server, TimePr
             return;
         }
 
-        var trial = BeginTrial(link);
-        if (trial.IsCompleted || await Task.WhenAny(trial, Task.Delay(LongestWait, time)) == trial)
+        try
         {
-            await trial;
+            await BeginTrial(link).WaitAsync(LongestWait, time);
+        }
+        catch (TimeoutException)
+        {
+            // The test goes on. A primary that does not respond must not delay the election of its successor.
         }
     }
 
