@@ -158,8 +158,8 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
             log = log.Union(received);
         }
 
-        var position = Current.Positions.Of(log);
-        var applied = Current.Positions.Of(state.Written);
+        var position = PositionOf(log);
+        var applied = PositionOf(state.Written);
         return new(await FindRoleAsync(state), position)
         {
             Backlog = applied == position ? null : applied,
@@ -174,6 +174,13 @@ public sealed partial class MySqlMember(MemberOptions options, string folder, IS
                 && _state.IsEnrolled
                 && (Current.Positions.IsRunningOut(log) || await HasOtherAccountsAsync(position.Term)),
         };
+    }
+
+    // The next charter's first record describes this log, and on MySQL it counts only markers with its own UUID.
+    private Position PositionOf(GtidSet log)
+    {
+        var position = Current.Positions.Of(log);
+        return _state.IsEnrolled || Words.IsMariaDb ? position : position with { Term = 0 };
     }
 
     // Loading a dump of the mysql schema replaces the accounts. While a renewal's marker waits, the term's is a later one.
