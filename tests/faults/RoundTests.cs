@@ -5,7 +5,7 @@ namespace Ham4Db.Faults.Tests;
 
 /// <summary>
 /// Whole rounds on real servers, from the folder "rounds". Each once failed or stands for a kind of fault.
-/// Rounds mostly wait, so they are in two classes, which run side by side.
+/// Rounds mostly wait, so they are in two classes, which run side by side. Each has half of the long ones.
 /// </summary>
 public static class RoundTests
 {
@@ -14,13 +14,13 @@ public static class RoundTests
         .Single(m => m.Key == "Rounds")
         .Value!;
 
-    private static TheoryData<string> In(params string[] folders) =>
-        [
-            .. folders
-                .SelectMany(folder => Directory.GetFiles(Path.Combine(Folder, folder), "*.json"))
-                .Select(file => Path.GetRelativePath(Folder, file))
-                .Order(StringComparer.Ordinal),
-        ];
+    private static IEnumerable<string> In(params string[] folders) =>
+        folders
+            .SelectMany(folder => Directory.GetFiles(Path.Combine(Folder, folder), "*.json"))
+            .Select(file => Path.GetRelativePath(Folder, file))
+            .Order(StringComparer.Ordinal);
+
+    private static IEnumerable<string> LongHalf(int half) => In("long").Where((_, place) => place % 2 == half);
 
     private static async Task RunAsync(string file)
     {
@@ -30,31 +30,38 @@ public static class RoundTests
         Assert.False(unexpected.Any(), $"{result}\n{result.Log}");
     }
 
-    public sealed class Crashes
+    private static Task RunLongAsync(string file)
     {
-        public static TheoryData<string> Kept { get; } = In("crashes");
-
-        [Theory, MemberData(nameof(Kept))]
-        public Task A_round_passes(string file) => RunAsync(file);
+        Assert.SkipUnless(
+            Environment.GetEnvironmentVariable("HAM4DB_ALL_TESTS") == "1",
+            "Set HAM4DB_ALL_TESTS=1 to run it."
+        );
+        return RunAsync(file);
     }
 
-    public sealed class PartitionsAndOldDecisions
+    public sealed class Crashes
     {
-        public static TheoryData<string> Kept { get; } = In("partitions", "decisions");
+        public static TheoryData<string> Kept { get; } = [.. In("crashes")];
 
-        public static TheoryData<string> LongOnes { get; } = In("long");
+        public static TheoryData<string> LongOnes { get; } = [.. LongHalf(0)];
 
         [Theory, MemberData(nameof(Kept))]
         public Task A_round_passes(string file) => RunAsync(file);
 
         [Theory, MemberData(nameof(LongOnes))]
-        public Task A_long_round_passes(string file)
-        {
-            Assert.SkipUnless(
-                Environment.GetEnvironmentVariable("HAM4DB_ALL_TESTS") == "1",
-                "Set HAM4DB_ALL_TESTS=1 to run it."
-            );
-            return RunAsync(file);
-        }
+        public Task A_long_round_passes(string file) => RunLongAsync(file);
+    }
+
+    public sealed class PartitionsAndOldDecisions
+    {
+        public static TheoryData<string> Kept { get; } = [.. In("partitions", "decisions")];
+
+        public static TheoryData<string> LongOnes { get; } = [.. LongHalf(1)];
+
+        [Theory, MemberData(nameof(Kept))]
+        public Task A_round_passes(string file) => RunAsync(file);
+
+        [Theory, MemberData(nameof(LongOnes))]
+        public Task A_long_round_passes(string file) => RunLongAsync(file);
     }
 }
