@@ -78,7 +78,10 @@ public sealed class AgentControl(Engine engine, AgentClient client, IAgentDirect
                 AgentFailures.Clean(disk.Path),
                 disk.TotalBytes,
                 disk.FreeBytes
-            )),
+            )
+            {
+                LeastFreeBytes = disk.HasLeastFreeBytes ? disk.LeastFreeBytes : disk.FreeBytes,
+            }),
         ];
     }
 

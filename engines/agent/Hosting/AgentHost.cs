@@ -166,6 +166,7 @@ internal static class AgentHost
             .AddSingleton<IElectedServer, ElectedMySql>()
             .AddSingleton<IRestartMethod, MySqlRestart>()
             .AddSingleton<BackupRestore>()
+            .AddHostedService(provider => provider.GetRequiredService<DiskHistory>())
             .AddHostedService<ReplicaAdmission>()
             .AddHostedService<DeadReplicaConnections>();
     }

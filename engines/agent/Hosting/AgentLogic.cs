@@ -20,6 +20,7 @@ internal static class AgentLogic
             .AddSingleton(options.Database)
             .AddSingleton(provider => provider.GetRequiredService<ILoggerFactory>().CreateLogger("ham4db-agent"))
             .AddSingleton<DiskSpace>()
+            .AddSingleton<DiskHistory>()
             .AddSingleton<InstanceDescriber>()
             .AddSingleton<OperationDesk>()
             .AddSingleton<LeaseTable>()

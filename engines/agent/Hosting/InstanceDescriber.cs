@@ -16,7 +16,7 @@ internal sealed class InstanceDescriber(
     OperationDesk desk,
     WriteLease lease,
     ServerProcess process,
-    DiskSpace disks,
+    DiskHistory disks,
     TimeProvider time
 )
 {
@@ -39,7 +39,7 @@ internal sealed class InstanceDescriber(
             ? await database.DescribeAsync(members: true, cancellationToken)
             : await ShareAsync(TimeSpan.FromMilliseconds(request.PatienceMs), cancellationToken);
         instance.NextStart = request.CheckStart ? await database.CheckStartAsync(request, cancellationToken) : null;
-        instance.Disks.AddRange(disks.Measure(options.Database.DataFolder, database.StorageFolders));
+        instance.Disks.AddRange(disks.Describe());
         instance.Data = request.InspectData ? data.Inspect() : null;
         instance.Data?.CanRestore = options.Database.RestoreCommand.Count > 0;
         instance.Setup =

@@ -12,6 +12,7 @@ public sealed class DiskWatch(EngineRegistry engines, TimeProvider time)
     private readonly ConcurrentDictionary<(InstanceKey Server, string Path), DiskTrend> _trends = new();
     private readonly ConcurrentDictionary<InstanceKey, List<CheckLine>> _findings = new();
     private readonly ConcurrentDictionary<InstanceKey, bool> _isFull = new();
+    private readonly ConcurrentDictionary<InstanceKey, bool> _wasFull = new();
     private readonly long _started = time.GetTimestamp();
     private TimeSpan _due = Interval;
     private Task _running = Task.CompletedTask;
@@ -22,6 +23,9 @@ public sealed class DiskWatch(EngineRegistry engines, TimeProvider time)
 
     /// <summary>Whether a disk of a server had no space at its latest measurement.</summary>
     public bool IsFull(InstanceKey key) => _isFull.GetValueOrDefault(key);
+
+    /// <summary>Whether a disk of a server had no space in the minute before its latest measurement.</summary>
+    public bool WasFull(InstanceKey key) => _wasFull.GetValueOrDefault(key);
 
     /// <summary>Starts a measurement if one is due, without waiting for it.</summary>
     public void Begin(ClusterTopology topology, CancellationToken cancellationToken)
@@ -47,6 +51,7 @@ public sealed class DiskWatch(EngineRegistry engines, TimeProvider time)
             var disks = await control.ReadDisksAsync(key, cancellationToken);
             var now = time.GetElapsedTime(_started);
             _isFull[key] = disks.Any(disk => disk.IsFull());
+            _wasFull[key] = disks.Any(disk => disk.WasFull());
             _findings[key] =
             [
                 .. disks
@@ -56,7 +61,8 @@ public sealed class DiskWatch(EngineRegistry engines, TimeProvider time)
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {
-            // A silent agent does not show that space was freed, so the last finding stays.
+            // A silent agent does not show that space was freed, so the last finding stays. Its last minute passes.
+            _wasFull[key] = false;
         }
     }
 }

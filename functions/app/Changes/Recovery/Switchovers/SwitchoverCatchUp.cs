@@ -137,7 +137,7 @@ public sealed class SwitchoverCatchUp(
         }
         else if (await IsOutOfSpaceAsync(old.Key, cancellationToken))
         {
-            throw new InstanceOperationException($"The disk of {old.Key} is full. Writes were not stopped.");
+            throw new InstanceOperationException($"The disk of {old.Key} has filled up. Writes were not stopped.");
         }
 
         var topology = await reader.ReadAsync(switchover.Ticket.ClusterId, cancellationToken);
@@ -173,7 +173,7 @@ public sealed class SwitchoverCatchUp(
         try
         {
             var disks = engines.For(key).Control is { } agent ? await agent.ReadDisksAsync(key, cancellationToken) : [];
-            return disks.Any(disk => disk.IsFull());
+            return disks.Any(disk => disk.WasFull());
         }
         catch (Exception exception) when (exception is InstanceUnreachableException or InstanceOperationException)
         {
